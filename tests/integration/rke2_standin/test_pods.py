@@ -6,8 +6,8 @@ from __future__ import annotations
 import base64
 import json
 import os
+import shutil
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -109,19 +109,13 @@ def test_a_job_installs_a_chart_changes_it_and_takes_it_away(pods: Cluster, char
     assert "NotFound" in pods.try_kubectl("get deployment applied").stderr
 
 
-@pytest.fixture(scope="module")
-def others(pods: Cluster) -> Path:
-    """Charts of other projects, and their images on both nodes."""
-    folder = extras.build()
+def install(cluster: Cluster, name: str, **values: Any) -> None:
+    """A chart of another project in a namespace of its name, once both nodes have its images."""
+    folder = extras.build(name)
     ctr = f"/opt/rke2-images/{RELEASE}/bin/ctr --address /run/k3s/containerd/containerd.sock --namespace k8s.io"
     for machine in ("s1", "a1"):
-        pods.run(machine, f"{ctr} images import --local /opt/rke2-images/{folder.name}/images.tar")
-    return folder
-
-
-def install(cluster: Cluster, chart: Path, **values: Any) -> None:
-    """In a namespace of its name."""
-    name, content = chart.stem, base64.b64encode(chart.read_bytes()).decode()
+        cluster.run(machine, f"{ctr} images import --local /opt/rke2-images/{folder.name}/images.tar")
+    content = base64.b64encode((folder / "chart.tgz").read_bytes()).decode()
     place = {"targetNamespace": name, "createNamespace": True}
     cluster.apply(helm("HelmChart", name, chartContent=content, valuesContent=json.dumps(values), **place))
     cluster.kubectl(f"-n kube-system wait --for=create job/helm-install-{name} --timeout=30s")
@@ -129,8 +123,8 @@ def install(cluster: Cluster, chart: Path, **values: Any) -> None:
 
 
 @pytest.mark.long
-def test_metallb_gives_a_service_an_address_of_the_network(pods: Cluster, others: Path) -> None:
-    install(pods, others / "metallb.tgz", speaker={"frr": {"enabled": False}}, frrk8s={"enabled": False})
+def test_metallb_gives_a_service_an_address_of_the_network(pods: Cluster) -> None:
+    install(pods, "metallb", speaker={"frr": {"enabled": False}}, frrk8s={"enabled": False})
     pods.kubectl("-n metallb rollout status deployment/metallb-controller --timeout=90s")
     pods.kubectl("-n metallb rollout status daemonset/metallb-speaker --timeout=90s")
     about = "apiVersion: metallb.io/v1beta1, metadata: {name: lab, namespace: metallb}"
@@ -141,6 +135,31 @@ def test_metallb_gives_a_service_an_address_of_the_network(pods: Cluster, others
     pods.kubectl("expose deployment web --name=balanced --port=80 --type=LoadBalancer")
     ask = ("exec", "curl", "-sS", "-m", "2", "http://192.0.2.200/cgi-bin/name")
     pods.wait("an answer", lambda: pods.lab(*ask).stdout.strip() in names(pods).values())
+
+
+INGRESS = """
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: web}
+spec:
+  rules:
+    - host: web.example.com
+      http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}
+"""
+
+
+@pytest.mark.long
+@pytest.mark.skipif(not shutil.which("micromamba"), reason="micromamba, which fetches Traefik, is not installed")
+def test_traefik_leads_a_request_to_a_pod_by_its_host_name(pods: Cluster) -> None:
+    """As RKE2 has it: on each node, at the node's own ports."""
+    ports = {"web": {"hostPort": 80}, "websecure": {"hostPort": 443}}
+    service = {"type": "ClusterIP"}
+    install(pods, "traefik", image={"tag": "v3.7.1"}, deployment={"kind": "DaemonSet"}, ports=ports, service=service)
+    pods.kubectl("-n traefik rollout status daemonset/traefik --timeout=90s")
+    pods.apply(INGRESS)
+    for node in ("s1", "a1"):
+        ask = ("exec", "curl", "-sSm2", "-H", "Host: web.example.com", f"http://{ADDRESSES[node]}/cgi-bin/name")
+        pods.wait(f"{node}'s answer", lambda words=ask: pods.lab(*words).stdout.strip() in names(pods).values())
 
 
 def test_a_restart_of_the_service_leaves_containers_alone_and_killall_ends_them(pods: Cluster) -> None:

@@ -57,6 +57,12 @@ def unpack(packages: Sequence[str], root: Path) -> None:
     shutil.rmtree(apt)
 
 
+def unpack_conda(package: str, root: Path) -> None:
+    """A program that conda-forge has ready, and whose module can't be built."""
+    options = ["--yes", "--quiet", "--no-deps", "--channel", "conda-forge", "--prefix", str(root)]
+    run(["micromamba", "create", *options, package])
+
+
 def go_folder() -> Path:
     """Go, and what it has downloaded and compiled: a build that was broken off goes on from here."""
     return cache_dir() / "go"
@@ -81,10 +87,19 @@ def source(name: str) -> Path:
     return Path(__file__).with_name(name)
 
 
+def fetch(module: str, version: str) -> Path:
+    """The folder of a published module; it is read-only."""
+    return Path(json.loads(go(go_folder(), "mod", "download", "-json", f"{module}@v{version}"))["Dir"])
+
+
 def build(
-    target: Path, modules: Mapping[str, str], programs: Mapping[str, str], say: Callable[[str], None] = print
+    target: Path,
+    modules: Mapping[str, str],
+    programs: Mapping[str, str],
+    say: Callable[[str], None] = print,
+    replaced: Mapping[str, Path] | None = None,
 ) -> None:
-    """Programs (name -> their package, or file) of published modules (path -> version).
+    """Programs (name -> their package, or file) of published modules (path -> version), or of folders in their place.
 
     All modules have one version of what they need, so that another build of the same modules compiles only what is new.
     """
@@ -97,6 +112,8 @@ def build(
         # Kubernetes has some of its modules beside it, without a version; they are published as 0.MINOR.PATCH.
         beside = [f"{each['Path']}@v0{version[1:]}" for each in needs if each["Version"] == "v0.0.0"]
         go(work, "mod", "edit", *(f"-require={each}" for each in (f"{module}@v{version}", *beside)))
+    for module, folder in (replaced or {}).items():
+        go(work, "mod", "edit", f"-replace={module}={folder}")
     # Kubernetes' programs compare it with the version that they are told to report.
     kubernetes = modules.get("k8s.io/kubernetes")
     stamp = f" -X k8s.io/component-base/version.gitVersion=v{kubernetes}" if kubernetes else ""

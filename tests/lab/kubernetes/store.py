@@ -26,7 +26,7 @@ import urllib.request
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
-from tests.lab.kubernetes import charts, images, programs
+from tests.lab.kubernetes import charts, flannel, images, programs
 from tests.lab.machines.host import LabError
 from tests.lab.machines.instance import cache_dir
 
@@ -36,6 +36,15 @@ PROGRAMS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube
 RELEASE_SERVER = "https://dl.k8s.io/release"
 # containerd of the machines' own Debian 12 is too old for kubelets; forky's needs no newer C library than it has.
 DEBIAN = ("containerd/forky", "containernetworking-plugins/forky", "runc/bookworm", "busybox-static/bookworm")
+# What flannel writes its rules with, and all that these load: its image needs them inside.
+RULES = ("nft", "xtables-nft-multi")
+RULES_DEBIAN = tuple(
+    f"{name}/bookworm"
+    for name in (
+        "nftables", "iptables", "libnftables1", "libc6", "libedit2", "libmnl0", "libnftnl11", "libxtables12",
+        "libjansson4", "libgmp10", "libtinfo6", "libbsd0", "libmd0",
+    )
+)  # fmt: skip
 # Part -> a published module of Go, its version, and the programs that are built from it.
 MODULES = {
     "etcd": (
@@ -78,12 +87,18 @@ def _modules(kubernetes: str) -> dict[str, str]:
 
 def recipe(say: Callable[[str], None] = print) -> dict[str, Part]:
     """Part -> what it is made from, and how."""
-    parts: dict[str, Part] = {"debian": (_digest(DEBIAN), debian)}
+    parts: dict[str, Part] = {
+        "debian": (_digest(DEBIAN), debian),
+        "rules": (_digest(RULES, RULES_DEBIAN), rules),
+    }
     oldest = _modules(next(iter(RELEASES.values())))
     for name, (module, version, wanted) in MODULES.items():
         own = [programs.source(package).read_text() for package in wanted.values() if package.endswith(".go")]
         make = functools.partial(programs.build, modules=oldest, programs=wanted, say=say)
         parts[name] = (_digest(module, version, wanted, own, oldest, programs.TOOLCHAIN), make)
+    recipe_text = Path(flannel.__file__).read_text()
+    make = functools.partial(flannel.build, modules=oldest, say=say)
+    parts["flannel"] = (_digest(recipe_text, oldest, programs.TOOLCHAIN), make)
     for version in dict.fromkeys(RELEASES.values()):
         built = _digest(version, PROGRAMS, _modules(version), programs.TOOLCHAIN)
         parts[version] = (built, functools.partial(kubernetes, version=version, say=say))
@@ -154,6 +169,19 @@ def debian(target: Path) -> None:
             if not program.is_symlink():
                 program.rename(target / "bin" / program.name)
     (root / "usr/lib/cni").rename(target / "cni")
+    shutil.rmtree(root)
+
+
+def rules(target: Path) -> None:
+    root = target / "root"
+    programs.unpack(RULES_DEBIAN, root)
+    (target / "bin").mkdir()
+    for program in RULES:
+        (root / "usr/sbin" / program).rename(target / "bin" / program)
+    (target / "lib").mkdir()
+    for folder in ("lib", "usr/lib"):
+        for library in (root / folder / "x86_64-linux-gnu").glob("*.so.*"):
+            shutil.copy(library, target / "lib")
     shutil.rmtree(root)
 
 

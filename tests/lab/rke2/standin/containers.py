@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
-from . import log, network, pki
+from . import log, pki
 
 if TYPE_CHECKING:
     from .node import Node
@@ -107,8 +107,8 @@ class Containers:
             f"plugins.'{cri}.images'.pinned_images": {"sandbox": PAUSE},
             f"plugins.'{cri}.runtime'": {"disable_cgroup": not self.limits, "disable_apparmor": True},
             f"plugins.'{cri}.runtime'.cni": {
-                "bin_dirs": [str(Path(self.binary("runc")).resolve().parents[1] / "cni")],
-                "conf_dir": str(network.CNI.parent),
+                "bin_dirs": [str(Path(self.binary("runc")).resolve().parents[1] / "cni"), "/opt/cni/bin"],
+                "conf_dir": "/etc/cni/net.d",
             },
             f"plugins.'{cri}.runtime'.containerd.runtimes.runc": {"runtime_type": "io.containerd.runc.v2"},
             f"plugins.'{cri}.runtime'.containerd.runtimes.runc.options": {"BinaryName": runc},
@@ -184,7 +184,7 @@ class Containers:
         own = [f"--{key}={value}" for key, value in arguments.items() if value]
         return [*own, *(f"--{each}" for each in node.config.get("kubelet-arg") or [])]
 
-    def start_network(self) -> None:
+    def start_proxy(self) -> None:
         node = self.node
         if not PROTOCOLS.exists():
             PROTOCOLS.write_text("tcp\t6\tTCP\nudp\t17\tUDP\nsctp\t132\tSCTP\n")
@@ -200,4 +200,3 @@ class Containers:
             "version": node.version,
         }
         self.keep("kube-proxy", [f"--{key}={value}" for key, value in arguments.items()])
-        threading.Thread(target=network.run, args=(node,), name="network", daemon=True).start()

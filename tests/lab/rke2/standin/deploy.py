@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import json
 import subprocess
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -22,6 +23,18 @@ ADDONS = "/apis/k3s.cattle.io/v1/namespaces/kube-system/addons"
 INTERVAL = 3.0  # 15 s in RKE2
 PACKAGED = ("rke2-coredns", "rke2-metrics-server", "rke2-ingress-nginx", "rke2-runtimeclasses")
 
+# Whichever is asked for, pods get flannel's network.
+NETWORKS = ("rke2-canal", "rke2-calico", "rke2-cilium", "rke2-flannel")
+NETWORK_PLUGINS = {
+    "cniVersion": "0.3.1",
+    "name": "cbr0",
+    "plugins": [
+        {"type": "flannel", "delegate": {"hairpinMode": True, "isDefaultGateway": True}},
+        {"type": "portmap", "backend": "nftables", "capabilities": {"portMappings": True}},
+    ],
+}
+NETWORK = {"flannel": {"enableNFTables": True, "cniConf": json.dumps(NETWORK_PLUGINS)}}
+
 
 def packaged_charts(cni: list[str], disabled: list[str]) -> list[str]:
     networks = [f"rke2-{name}" for item in cni for name in item.split(",") if name not in ("", "none")]
@@ -29,9 +42,12 @@ def packaged_charts(cni: list[str], disabled: list[str]) -> list[str]:
     return [name for name in (*networks, *PACKAGED) if name not in off]
 
 
-def chart(name: str, archive: Path, values: dict[str, str]) -> str:
+def chart(name: str, values: dict[str, str]) -> str:
     """As RKE2 ships them, with the archive inside. Without one the Helm controller leaves them alone."""
     spec: dict[str, Any] = {"bootstrap": True, "set": values}
+    archive = IMAGES / f"charts/{name}.tgz"
+    if name in NETWORKS:
+        spec["valuesContent"], archive = json.dumps(NETWORK), IMAGES / "flannel/chart.tgz"
     if archive.exists():
         spec["chartContent"] = base64.b64encode(archive.read_bytes()).decode()
     meta = {"name": name, "namespace": "kube-system"}
@@ -43,9 +59,10 @@ def write_packaged(server: Server, directory: Path) -> None:
     values = {
         "global.clusterDNS": server.service_address(10),
         "global.clusterDomain": server.config["cluster-domain"],
+        "podCidr": server.cluster["clusterCIDR"],
     }
     for name in wanted:
-        pki.write(directory / f"{name}.yaml", chart(name, IMAGES / f"charts/{name}.tgz", values))
+        pki.write(directory / f"{name}.yaml", chart(name, values))
     for name in PACKAGED:
         if name not in wanted and (directory / f"{name}.yaml").exists():
             (directory / f"{name}.yaml").unlink()

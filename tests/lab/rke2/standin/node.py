@@ -237,7 +237,7 @@ class Node:
     def start_node(self) -> None:
         self.until(self.containers.ready, "Waiting for containerd startup", 0.1)
         self.start_kubelet()
-        self.containers.start_network()
+        self.containers.start_proxy()
 
     def start_kubelet(self) -> None:
         """It dies with the service. Only the main thread may start it: its end is the signal."""
