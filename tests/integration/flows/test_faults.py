@@ -123,7 +123,9 @@ FAULTS = {
     ),
     "machine frozen during its join": Fault(
         "join_host", "prod-agent3", START, lambda lab, host: lab.call("freeze", host),
-        lambda lab, host: lab.call("thaw", host), r"\[prod-agent3\]: UNREACHABLE!",
+        lambda lab, host: lab.call("thaw", host),
+        # The latter when it had opened the connection already.
+        r"\[prod-agent3\]: (UNREACHABLE!|FAILED! .*waiting for privilege escalation)",
     ),
     "disk full during a join": Fault(
         "join_host", "prod-agent4", "PLAY [Prepare the hosts]", fill_disk,
