@@ -3,7 +3,8 @@
 release_summary: |
   The first release.
 
-  - ``site`` builds a highly available RKE2 cluster on Proxmox VE or bare metal, and changes nothing when it runs again.
+  - ``site`` builds a highly available RKE2 cluster on Proxmox VE, bare metal or the machines of an ordinary inventory, and
+    changes nothing when it runs again.
   - ``add_host``, ``join_host``, ``delete_host``, ``upgrade``, ``patch``, ``reboot`` and ``repair`` keep it so for years.
   - ``backup`` and ``restore`` bring it back on other machines.
   - ``status`` and ``plan`` tell how it is, and what ``site`` would do.

@@ -13,9 +13,39 @@
         verb: "{{ slipway__verb }}"
       register: slipway__run
 
+    - name: Add the machines of the inventory to this run
+      ansible.builtin.include_tasks: tasks/apply_plan.yml
+      when: slipway__run.telling | length > 0
+
+- name: Look at the machines of the inventory
+  hosts: "{{ groups.slipway_inventory | default('!all') }}"
+  gather_facts: false
+  tasks:
+    - name: Look at the machine
+      block:
+        - name: Look at the machine
+          slipway.cluster.machine_info:
+            vip: "{{ slipway_looks.vip }}"
+            relay: "{{ slipway_looks.relay }}"
+          timeout: 60 # a sick disk lets SSH in, and then nothing happens
+          ignore_unreachable: true
+          register: slipway__look
+      rescue:
+        - name: Go on without it
+          ansible.builtin.meta: noop
+
+- name: Lock the cluster
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Check the variables against the machines, and take the run lock
+      ansible.builtin.include_tasks: tasks/step.yml
+      vars: {slipway__step: check_cluster}
+      when: slipway__run.telling | length > 0
+
     - name: Keep the run lock as long as this run lives
       ansible.builtin.include_tasks: tasks/keep_lock.yml
-      when: slipway__run.nonce | length > 0 and not ansible_check_mode
+      when: slipway__run.needs_keeper
 
     - name: Ask the boot server for its hosts
       ansible.builtin.include_tasks: tasks/boot_server.yml

@@ -20,5 +20,8 @@
 - name: Agents
   ansible.builtin.import_playbook: agents.yml
 
+- name: Hand the virtual address over
+  ansible.builtin.import_playbook: vip_handover.yml
+
 - name: Add-ons
   ansible.builtin.import_playbook: addons.yml

@@ -60,6 +60,9 @@
   gather_facts: false
   serial: 1
   tasks:
+    - name: Give the virtual address away
+      ansible.builtin.import_tasks: tasks/step_down.yml
+
     - name: Drain, take out of etcd, stop and forget it
       ansible.builtin.import_role:
         name: slipway.cluster.rke2_server

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Look at the load balancers
-  hosts: "{{ 'loadbalancer:&slipway_connected:!slipway_deleted' }}"
+  hosts: "{{ 'slipway_holders:!slipway_deleted:!slipway_retiring:!localhost' }}"
   gather_facts: false
   any_errors_fatal: true
   max_fail_percentage: 0

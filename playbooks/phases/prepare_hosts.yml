@@ -10,6 +10,11 @@
     - name: Begin the phase
       slipway.cluster.run_step: {name: phase, phase: prepare hosts}
 
+    - name: Keep other clusters off the machine
+      slipway.cluster.machine_claim:
+        claim: "{{ slipway_claim }}"
+      when: slipway_claim is defined
+
     - name: Name the package sources
       ansible.builtin.import_role:
         name: slipway.cluster.package_sources

@@ -86,6 +86,9 @@
       delegate_to: "{{ slipway_kubectl_host }}"
       when: slipway_machine.role != 'spare'
 
+    - name: Give the virtual address away
+      ansible.builtin.import_tasks: tasks/step_down.yml
+
     - name: Update and reboot it
       ansible.builtin.import_role:
         name: slipway.cluster.os_update
@@ -97,6 +100,9 @@
         wait_for: "{{ ['service', 'api'] if slipway_machine.role == 'server' else ['service'] }}"
         wait_timeout: "{{ slipway_node_timeout }}"
       when: slipway_machine.role != 'spare'
+
+    - name: Be ready to take the virtual address again
+      ansible.builtin.import_tasks: tasks/step_up.yml
 
     - name: Let it take pods again once it is back
       slipway.cluster.rke2_maintenance:

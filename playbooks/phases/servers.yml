@@ -48,12 +48,18 @@
         wait_timeout: "{{ slipway_node_timeout }}"
       delegate_to: "{{ slipway_kubectl_host }}"
 
+    - name: Give the virtual address away
+      ansible.builtin.import_tasks: tasks/step_down.yml
+
     - name: Give its certificate the names of the end point
       ansible.builtin.import_role:
         name: slipway.cluster.rke2_server
         tasks_from: renew_certificate
       vars:
         rke2_server_join_timeout: "{{ slipway_node_timeout }}"
+
+    - name: Be ready to take the virtual address again
+      ansible.builtin.import_tasks: tasks/step_up.yml
 
     - name: See that it is back
       slipway.cluster.rke2_maintenance:

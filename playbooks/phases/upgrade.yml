@@ -48,6 +48,9 @@
       delegate_to: "{{ slipway_kubectl_host }}"
       register: slipway__begun
 
+    - name: Give the virtual address away
+      ansible.builtin.import_tasks: tasks/step_down.yml
+
     - name: Upgrade the server
       ansible.builtin.import_role:
         name: slipway.cluster.rke2_server
@@ -55,6 +58,9 @@
       vars:
         rke2_server_restart: "{{ slipway__begun.member.version != rke2_server_version }}"
         rke2_server_join_timeout: "{{ slipway_node_timeout }}"
+
+    - name: Be ready to take the virtual address again
+      ansible.builtin.import_tasks: tasks/step_up.yml
 
     - name: See that it is back in its new version
       slipway.cluster.rke2_maintenance: &end

@@ -24,7 +24,7 @@
         msg: "{{ slipway__run.vip }} doesn't answer on port 6443, seen from the controller."
 
 - name: Move the virtual address
-  hosts: "{{ 'loadbalancer:&slipway_connected' }}"
+  hosts: "{{ 'slipway_holders:!localhost' }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

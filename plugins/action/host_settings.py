@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from pathlib import Path
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
@@ -37,11 +38,15 @@ class ActionModule(ActionBase):
         result = super().run(tmp, task_vars)
         self.variables, role = task_vars, task_vars["role_name"]
         options, login = role_options(self, task_vars), []
-        if role == "loadbalancer":
+        if self._task.args.get("absent"):
+            options = {"absent": True}
+        elif role == "loadbalancer":
             result.update(self._look_around(options))
             if not result.get("failed"):
                 render = renderer(f"{task_vars['role_path']}/templates")
                 options = loadbalancer.texts(render, options, task_vars["inventory_hostname"], result)
+                if options["watch"]:
+                    options["watch"]["script"] = Path(task_vars["role_path"], "files/watch_api.py").read_text("utf-8")
         elif options.get("apt_proxy"):
             options["apt_proxy"], login = split_login(options["apt_proxy"])
         if not result.get("failed"):

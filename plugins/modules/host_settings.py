@@ -66,6 +66,7 @@ OPTIONS = {
     ),
     "options": option("The role's options, without its name before them.", "dict", default={}),
     "backends_only": flag("Change the servers behind haproxy and nothing else. For the role C(loadbalancer)."),
+    "absent": flag("Switch keepalived and haproxy off, and remove their files. For the role C(loadbalancer)."),
     "installed": flag("Whether the packages that were missing have been installed."),
     "proxy_login": items("User and password for the proxy of packages.", no_log=True),
 }

@@ -15,6 +15,7 @@ import yaml
 from ansible import constants as C
 
 from ..module_utils._cluster import hosts as planned
+from ..module_utils._cluster.inventory import existing_members, inventory_errors, inventory_notes
 from ..module_utils._cluster.spec.advice import spec_notes
 from ..module_utils._cluster.spec.check import spec_errors
 from ..module_utils._cluster.spec.check_plan import plan_errors
@@ -22,23 +23,25 @@ from ..module_utils._cluster.spec.facts import facts_errors, facts_notes
 from ..module_utils._cluster.spec.images import with_presets
 from ..module_utils._cluster.spec.mirror import node_images
 from ..module_utils._cluster.spec.plan import plan_machines
-from ..module_utils._cluster.verbs.choice import lacks_confirmation, request_refusal, requested_hosts
+from ..module_utils._cluster.verbs.choice import inventory_refusal, lacks_confirmation, request_refusal, requested_hosts
 from ..module_utils._cluster.verbs.table import VERBS, Verb
+from ..module_utils._common.errors import SlipwayError
 from ..module_utils._common.values import SpecError, as_bool, errors_text
 from ..module_utils._netboot.machines import entries_without_vm
+from ..module_utils._node.claim import FOLDER
 from ..module_utils._proxmox.api.privileges import needs_of
 from .backup import choose_restored, prepare_backup
 from .dns import wildcard_address
+from .inventory import list_machines, note_looks, tell_machines
 from .mirror import plan_mirror
-from .run import LOCK_SECONDS, ModuleFailed, Refusal, Run, note_phase, refuse
+from .run import ModuleFailed, Refusal, Run, note_phase, refuse
 
 PREPARATIONS = {"backup": prepare_backup, "mirror": plan_mirror, "restore": choose_restored}
 RELEASE_VARIABLES = re.compile(r"slipway_(rke2\.(version|channel|.*_url)|upgrade_to)$")
 
 
 def begin(run: Run, verb: str) -> None:
-    """Check what was asked for, lock the cluster, and learn which hosts it has."""
-    kind = VERBS[verb]
+    """Check what was asked for, lock the cluster, and learn which hosts it has; see check_cluster."""
     _refuse_settings(run)
     run.state = {
         "verb": verb,
@@ -49,14 +52,30 @@ def begin(run: Run, verb: str) -> None:
         "record": {},
         "notes": [],
         "silence": "",
+        "announcement": "",
+        "boot_entries": [],
+        "telling": [],
     }
     note_phase(run, "begin")
-    run.state["offline"] = kind.works_offline and _inventory_file(run) is not None
+    list_machines(run)
+    refuse(inventory_refusal(verb, run.spec))
+    run.state["offline"] = VERBS[verb].works_offline and run.has_proxmox and _inventory_file(run) is not None
+    if run.state["inventory"] and VERBS[verb].asks_proxmox:
+        tell_machines(run)
+    else:
+        check_cluster(run)
+
+
+def check_cluster(run: Run) -> None:
+    """The rest of begin. It waits for the first look where the inventory lists machines."""
+    kind = VERBS[run.state["verb"]]
+    if "slipway_inventory" in run.groups:
+        note_looks(run)
     facts = _check(run, kind)
     # Only a user who has a boot server, or declares hosts for one, is asked for it.
     declared = [*run.spec["classes"].values(), *run.spec["hosts"].values()]
     served = bool(run.groups.get("control_server")) or any(each["boot"] == "pxe" for each in declared)
-    run.state["boot_server"] = kind.asks_proxmox and not run.state["offline"] and served
+    run.state["boot_server"] = kind.asks_proxmox and run.has_proxmox and not run.state["offline"] and served
     run.state["found"] = {"vms": facts.get("vms", []), "foreign": facts.get("foreign", [])}
     run.state["used_vmids"] = facts.get("used_vmids", [])
     run.state["pve_nodes"] = facts.get("nodes", {})
@@ -104,10 +123,13 @@ def _check(run: Run, kind: Verb) -> dict[str, Any]:
     static = spec_errors(run.variables, limit=limit, extra=wishes)
     refuse("" if static else request_refusal(verb, spec))
     online = kind.asks_proxmox and not run.state["offline"]
-    locks = online and kind.locks and not static and not lacks_confirmation(verb, spec)
+    machines = run.state["inventory"]
+    unfit = inventory_errors(machines, run.state["record"], spec, verb, kind.takes) if online and machines else []
+    locks = online and kind.locks and not static and not unfit and not lacks_confirmation(verb, spec)
     lock_error = _take_lock(run, kind) if locks else None
+    online = online and run.has_proxmox
     listed = run.proxmox("proxmox_vm_info", cluster=spec["cluster"], config=True, required=False) if online else {}
-    if not kind.patient and "vms" not in listed:
+    if online and not kind.patient and "vms" not in listed:
         run.state.update(silence=listed["msg"], offline=_inventory_file(run) is not None)
         listed = {"vms": []}
     existing = listed.get("vms", [])
@@ -123,17 +145,16 @@ def _check(run: Run, kind: Verb) -> dict[str, Any]:
     version = release.get("version", "")
     errors = spec_errors(run.variables, rke2=version, limit=limit, extra=wishes, existing=existing)
     # When not even the list was to be had, that is what is wrong with Proxmox VE.
-    errors += facts_errors(spec, proxmox if "vms" in listed else listed, release, plan)
+    errors += unfit + facts_errors(spec, proxmox if "vms" in listed else listed, release, plan)
     _refuse_begun(run, errors_text(errors) or str(lock_error or ""))
     run.state["version"] = version
     if proxmox:
         images = with_presets(spec, proxmox, plan)["images"]
-        run.state["images"] = {name: each for name, each in images.items() if each != spec["images"].get(name)}
-        del run.spec  # it is worked out anew, since more images are known
+        run.learn(images={name: each for name, each in images.items() if each != spec["images"].get(name)})
     if kind.builds or kind.installs:
         spec = run.spec
         wildcard = wildcard_address(spec["domain"], spec["network"]["dns"]) if spec["domain"] else ""
-        notes = spec_notes(spec, version or spec["rke2"]["version"] or "", wildcard)
+        notes = spec_notes(spec, version or spec["rke2"]["version"] or "", wildcard) + inventory_notes(machines, spec)
         run.state["notes"] = notes + (facts_notes(spec, proxmox, plan, existing) if proxmox else [])
     hidden = proxmox.get("hidden_vmids", [])
     return {**listed, "nodes": proxmox.get("nodes", {}), "used_vmids": [*listed.get("used_vmids", []), *hidden]}
@@ -193,41 +214,30 @@ def _find_release(run: Run, kind: Verb, errors: list) -> dict[str, Any]:
     return {**images, "version": found["version"]} if images.get("msg") else found
 
 
-def _take_lock(run: Run, kind: Verb) -> ModuleFailed | None:
+def _take_lock(run: Run, kind: Verb) -> Exception | None:
     """Take the run lock; a second run is refused and told who holds it.
 
     Any other failure is handed back: what is wrong with the variables or Proxmox VE may explain it better.
     """
     spec = run.spec
-    options = {"lock": "acquired", "lock_job": run.state["verb"], "lock_ttl": LOCK_SECONDS}
     try:
-        result = run.proxmox(
-            "cluster_record",
-            cluster=spec["cluster"],
-            nodes=spec["proxmox"]["nodes"],
-            pool=spec["proxmox"]["pool"],
-            vmid_start=spec["proxmox"]["vmid_start"],
-            break_lock=spec["break_lock"],
-            new_cluster=kind.creates,
-            **options,
-        )
-    except ModuleFailed as error:
-        why = error.result.get("error", {}).get("kind")
+        run.store.acquire(kind.creates or any(each["claim"] for each in run.state["inventory"].values()))
+    except (ModuleFailed, SlipwayError) as error:
+        why = error.kind if isinstance(error, SlipwayError) else error.result.get("error", {}).get("kind")
         if why == "no_cluster" and run.state["verb"] == "destroy":
             return None  # it is gone already
         if why in ("lock_held", "no_cluster"):
             raise Refusal(str(error)) from error
         return error
-    run.state.update(record=result["record"], nonce=result["nonce"] or "", made_record=result["created"])
-    run.changed |= result["created"] or result["values_changed"]
-    restoring = result["record"].get("restoring")
+    restoring = run.state["record"].get("restoring")
     if restoring and run.state["verb"] not in ("restore", "destroy"):
-        run.unlock()
+        back = json.dumps({"cluster": spec["cluster"], "values": {"restoring": None}})
+        back = f"ansible localhost -m slipway.cluster.cluster_record -a '{back}'"
         raise Refusal(
             f"A restore of {spec['cluster']} from {restoring} has begun and not ended, so its servers may be stopped,"
             " or between two clusters. Run restore again, with the same variables; then run this again. If you went"
-            " back to the old servers instead, say so: ansible localhost -m slipway.cluster.cluster_record -a"
-            f" '{json.dumps({'cluster': spec['cluster'], 'values': {'restoring': None}})}'"
+            " back to the old servers instead, say so: "
+            + (back if run.has_proxmox else f"remove {FOLDER}/{run.cluster}.record on each of them")
         )
     return None
 
@@ -237,7 +247,7 @@ def _refuse_begun(run: Run, reason: str) -> None:
     if not reason:
         return
     if run.state.get("made_record") and run.state.get("nonce"):
-        run.proxmox("cluster_record", cluster=run.cluster, state="absent", lock_nonce=run.state["nonce"])
+        run.store.delete()
         run.state["nonce"], run.changed = "", False
     run.unlock()
     raise Refusal(reason)
@@ -245,11 +255,12 @@ def _refuse_begun(run: Run, reason: str) -> None:
 
 def look_again(run: Run) -> None:
     """List the cluster's VMs anew, after this run has changed them, and plan its hosts."""
-    listed = run.proxmox("proxmox_vm_info", cluster=run.cluster, config=True)
-    # Of those that were in use, some may be hidden from the list; but not ours, and one that is deleted is free again.
-    before = {*run.state["used_vmids"]} - {vm["vmid"] for vm in run.state["found"]["vms"]}
-    run.state["used_vmids"] = sorted({*listed["used_vmids"], *before})
-    run.state["found"] = {"vms": listed["vms"], "foreign": listed["foreign"]}
+    if run.has_proxmox:
+        listed = run.proxmox("proxmox_vm_info", cluster=run.cluster, config=True)
+        # Some that were in use may be hidden from the list; but not ours, and one that is deleted is free again.
+        before = {*run.state["used_vmids"]} - {vm["vmid"] for vm in run.state["found"]["vms"]}
+        run.state["used_vmids"] = sorted({*listed["used_vmids"], *before})
+        run.state["found"] = {"vms": listed["vms"], "foreign": listed["foreign"]}
     plan_hosts(run)
 
 
@@ -262,7 +273,8 @@ def plan_hosts(run: Run) -> None:
     elif run.state["offline"]:
         _read_inventory_file(run)
     else:
-        existing = [*run.state["found"]["vms"], *run.metal]
+        listed = existing_members(run.state["inventory"], run.state["record"], run.cluster)
+        existing = [*run.state["found"]["vms"], *run.metal, *listed]
         wishes = run.state.get("wishes") or requested_hosts(verb, spec, existing)
         hosts = plan_machines(
             spec, existing, used_vmids=run.state["used_vmids"], extra=wishes, pve_nodes=run.state["pve_nodes"] or None

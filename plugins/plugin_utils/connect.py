@@ -14,11 +14,20 @@ from typing import Any
 from ansible import constants as C
 
 from ..module_utils._cluster.host_variables import host_variables, power_switch
-from ..module_utils._cluster.hosts import SET_ASIDE, certificate_names, helper_of, limit_machines, machine_groups
+from ..module_utils._cluster.hosts import (
+    ON_SERVERS,
+    SET_ASIDE,
+    certificate_names,
+    helper_of,
+    holds_vip,
+    limit_machines,
+    machine_groups,
+)
 from ..module_utils._cluster.rke2_host import rke2_settings
 from ..module_utils._cluster.scope import Scope, limit_refusal
 from ..module_utils._cluster.spec.check_nodes import preflight_peers
-from ..module_utils._cluster.spec.declared import wanted_role
+from ..module_utils._cluster.spec.declared import in_inventory, wanted_role
+from ..module_utils._cluster.spec.schema import INVENTORY
 from ..module_utils._cluster.verbs.table import VERBS
 from ..module_utils._common.distribution import RKE2
 from ..module_utils._common.formats import seconds
@@ -31,7 +40,8 @@ GROUPS = (
     "slipway_targets", "slipway_steps", "slipway_deleted", "slipway_leaving_agents", "slipway_leaving_servers",
     "slipway_leaving_balancers", "slipway_forget_servers", "slipway_forget_balancers", "slipway_certificate_outdated",
     "slipway_restored", "slipway_reboot_lock", "slipway_members", "slipway_updating", "slipway_verifier",
-    "slipway_cut_off", "slipway_snapshot",
+    "slipway_cut_off", "slipway_snapshot", "slipway_holders", "slipway_old_holders", "slipway_new_holders",
+    "slipway_retiring",
 )  # fmt: skip
 
 
@@ -138,14 +148,17 @@ def add_host(run: Run, host: str) -> dict[str, Any]:
         return {"add_host": {"host_name": host, "groups": told["groups"], "host_vars": told["variables"]}}
     groups = [*machine_groups(planned, run.cluster), *told["groups"]]
     groups += ["slipway_connected"] if host in run.connected else []
-    if host in run.state["targets"]:
+    groups += ["slipway_holders"] if host in run.connected and holds_vip(planned, run.spec, run.state["record"]) else []
+    if host in run.state.get("targets", ()):
         groups += ["slipway_targets", *(["slipway_updating"] if run.spec["auto_reboot"]["enabled"] else [])]
     state = {**run.state, "proxmox_api": run.variable("slipway_proxmox_api", {})}
     variables = {
         **_connection(run, planned),
         **host_variables(planned, run.spec, state),
         # It may hold a password, so the state doesn't have it.
-        "slipway_power": power_switch(planned, run.variables.get("slipway_hosts") or {}),
+        "slipway_switch": power_switch(
+            planned, run.variables.get(INVENTORY if in_inventory(planned) else "slipway_hosts")
+        ),
         **_run_variables(run, planned),
         **told["variables"],
     }
@@ -172,6 +185,10 @@ def _run_variables(run: Run, host: Mapping[str, Any]) -> dict[str, Any]:
         },
         "slipway_kured": spec["kured"]["enabled"],
         "slipway_holds_kured": False,
+        # Whether a server gives the virtual address away before it goes down.
+        "slipway_hands_over": host["role"] == "server"
+        and bool(state["record"].get(ON_SERVERS))
+        and holds_vip(host, spec, state["record"]),
         "slipway_new_window": spec["auto_reboot"]["enabled"] and not spec["replace"],
         "slipway_kubectl_host": helper_of(host["name"], run.registered("slipway__members")),
         "slipway_drain_timeout": drain,
@@ -208,26 +225,32 @@ def _looks(run: Run, host: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _connection(run: Run, host: Mapping[str, Any]) -> dict[str, Any]:
-    ssh, folder = run.spec["ssh"], run.state["folder"]
-    given = run.variable("ansible_ssh_args") or C.config.get_config_value(
-        "ssh_args", plugin_type="connection", plugin_name="ssh"
-    )
-    # Before all other options, since the first one counts: AWX switches the check of host keys off. Options of the
-    # user's in ansible_ssh_common_args, such as a jump host, stay. A host that freezes, or loses its network, in the
-    # middle of a task would hold the run for ever.
-    options = [
-        "ServerAliveInterval=15",
-        "ServerAliveCountMax=3",
-        f"UserKnownHostsFile={folder}/known_hosts",
-        "GlobalKnownHostsFile=/dev/null",
-        f"StrictHostKeyChecking={'accept-new' if ssh['host_key_source'] == 'accept_new' else 'yes'}",
-    ]
+    """Machines of the inventory have their own."""
+    if in_inventory(host):
+        return {"slipway_claim": {"cluster": run.cluster, "id": run.state["cluster_id"], "name": host["name"]}}
+    ssh = run.spec["ssh"]
+    known = [f"UserKnownHostsFile={run.state['folder']}/known_hosts", "GlobalKnownHostsFile=/dev/null"]
     return {
         "ansible_host": host["address"],
         "ansible_port": ssh["port"],
         "ansible_user": ssh["user"],
         **({"ansible_ssh_private_key_file": ssh["private_key_file"]} if ssh["private_key_file"] else {}),
-        "ansible_ssh_args": " ".join([*(f"-o {option}" for option in options), given or ""]),
-        "ansible_control_path_dir": folder,
+        **ssh_options(run, run.variable("ansible_ssh_args"), *known),
         "ansible_become": True,
+    }
+
+
+def ssh_options(run: Run, given: str | None, *more: str, checks_keys: bool = True) -> dict[str, Any]:
+    """Variables that put our options of ssh before the user's ansible_ssh_args, which are given."""
+    given = given or C.config.get_config_value("ssh_args", plugin_type="connection", plugin_name="ssh")
+    # Before all other options, since the first one counts: AWX switches the check of host keys off. Options of the
+    # user's in ansible_ssh_common_args, such as a jump host, stay. A host that freezes, or loses its network, in the
+    # middle of a task would hold the run for ever.
+    options = ["ServerAliveInterval=15", "ServerAliveCountMax=3", *more]
+    if checks_keys:
+        accepts = run.spec["ssh"]["host_key_source"] == "accept_new"
+        options.append(f"StrictHostKeyChecking={'accept-new' if accepts else 'yes'}")
+    return {
+        "ansible_ssh_args": " ".join([*(f"-o {option}" for option in options), given or ""]),
+        "ansible_control_path_dir": run.state["folder"],
     }

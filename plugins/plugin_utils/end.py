@@ -6,6 +6,7 @@ from __future__ import annotations
 import yaml
 
 from ..module_utils._cluster.hosts import inventory_document
+from ..module_utils._cluster.inventory import forgetting
 from .begin import look_again
 from .finish import report_run, write_private_file
 from .mirror import report_mirror
@@ -18,7 +19,7 @@ def end(run: Run) -> None:
     if verb == "provision":
         _write_inventory(run)
     elif verb == "restore":
-        run.keep(restoring=None)
+        run.keep(restoring=None, **forgetting(run.state["record"], run.spec["restore_without"]))
     elif verb == "destroy":
         _delete_record(run)
     REPORTS.get(verb, report_run)(run)
@@ -26,8 +27,7 @@ def end(run: Run) -> None:
 
 def _delete_record(run: Run) -> None:
     """Last: as long as the record is there, a killed run can be told from no cluster at all, and nobody else begins."""
-    nonce = run.state["nonce"] or None
-    run.note_change(run.proxmox("cluster_record", cluster=run.cluster, state="absent", lock_nonce=nonce))
+    run.store.delete()
     run.state["nonce"] = "" if not run.is_check else run.state["nonce"]
 
 

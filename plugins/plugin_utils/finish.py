@@ -15,6 +15,7 @@ import yaml
 from ..module_utils._cluster import hosts as planned
 from ..module_utils._cluster.host_variables import host_variables
 from ..module_utils._cluster.report import phase_seconds, report_hosts, report_notes, report_text
+from ..module_utils._common.distribution import RKE2
 from ..module_utils._node.logs import masked
 from .run import Refusal, Run, read_phases, real_path
 
@@ -39,12 +40,15 @@ def verify(run: Run) -> None:
         each["cluster"]["server"] = url
     name = run.spec["kubeconfig"] or f"{run.cluster}.kubeconfig"
     run.state["kubeconfig"] = write_private_file(run, name, yaml.safe_dump(config, sort_keys=False))
-    balancers = [each for each in run.names("loadbalancer") if each not in run.state["chosen"]]
+    holders = planned.holders(run.hosts, run.spec, run.state["record"])
+    balancers = [each["name"] for each in holders if each["name"] not in run.state.get("gone", [])]
     if balancers:
         run.state["holder"] = _single_holder(run, balancers)
     authority = Path(run.state["folder"]) / "cluster-ca.pem"
     authority.write_bytes(base64.b64decode(config["clusters"][0]["cluster"]["certificate-authority-data"]))
     run.state["api_status"] = _ask_api(run, url, authority)
+    if run.spec["endpoint"]["mode"] == "external":  # nobody else has tried the port by which nodes join
+        _ask_api(run, url.replace(f":{RKE2.api_port}", f":{RKE2.register_port}"), authority, "ping")
 
 
 def write_private_file(run: Run, name: str, text: str) -> str:
@@ -63,15 +67,15 @@ def _single_holder(run: Run, balancers: list[str]) -> str:
     holders = [name for name, holds in run.registered("loadbalancer_holds", balancers).items() if holds]
     if len(holders) != 1:
         raise Refusal(
-            f"The virtual address is held by {' and '.join(holders) or 'no machine'}; it must be exactly one load"
-            " balancer. Look at 'journalctl -u keepalived -u haproxy' there."
+            f"The virtual address is held by {' and '.join(holders) or 'no machine'}; it must be exactly one."
+            " Look at 'journalctl -u keepalived -u haproxy' there, and see that IP protocol 112 passes between them."
         )
     return holders[0]
 
 
-def _ask_api(run: Run, url: str, authority: Path) -> int:
+def _ask_api(run: Run, url: str, authority: Path, page: str = "readyz") -> int:
     """The status of the API's answer through the end point, without credentials."""
-    options = {"url": f"{url}/readyz", "ca_path": str(authority), "timeout": 10, "use_proxy": False}
+    options = {"url": f"{url}/{page}", "ca_path": str(authority), "timeout": 10, "use_proxy": False}
     answer: dict[str, Any] = {}
     for _attempt in range(TRIES):
         answer = run.module("ansible.builtin.uri", required=False, status_code=list(HEALTHY), **options)

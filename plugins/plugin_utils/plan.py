@@ -205,7 +205,8 @@ def end_rolling(run: Run) -> None:
 def plan_deletion(run: Run) -> None:
     """The order in which hosts leave, refused where etcd's arithmetic or the cluster forbids it."""
     names = run.state["chosen"]
-    plan = deletion_plan(run.hosts, names, run.registered("slipway__members"), run.connected, run.spec)
+    views = run.registered("slipway__members")
+    plan = deletion_plan(run.hosts, names, views, run.connected, run.spec, run.state["record"])
     refuse(plan["refusal"])
     run.state["announcement"] = "\n".join(plan["arithmetic"])
     # The others get the reboot windows that they have without these.

@@ -8,10 +8,12 @@ from typing import Any
 from ..module_utils._cluster import hosts as planned
 from ..module_utils._cluster.hosts import limit_machines
 from ..module_utils._cluster.scope import limit_refusal
+from ..module_utils._cluster.spec.declared import in_inventory
 from ..module_utils._cluster.spec.images import image_downloads, with_image_volumes
 from ..module_utils._cluster.spec.vm import vm_options
 from ..module_utils._netboot.machines import uninstalled_machines
 from .run import Refusal, Run, refuse
+from .tags import tag_hosts
 
 IMAGE_SECONDS = 1800
 VM_SECONDS = 900
@@ -31,16 +33,16 @@ def provision(run: Run) -> None:
             run.proxmox("proxmox_vm_tags", cluster=run.cluster, states=dict.fromkeys(netbooted, "installing"))
         )
     volumes = {each["name"]: _fetch_image(run, each) for each in image_downloads(virtual, run.spec)}
-    result = run.proxmox(
-        "proxmox_vms",
-        cluster=run.cluster,
-        vms=[vm_options(host, run.spec) for host in with_image_volumes(virtual, volumes)],
-        concurrency=CONCURRENCY,
-        wait_timeout=VM_SECONDS,
-        fail=False,
-    )
+    vms = [vm_options(host, run.spec) for host in with_image_volumes(virtual, volumes)]
+    result: dict[str, Any] = {"results": [], "failed_vms": [], "vms": []}
+    if run.has_proxmox:
+        options = {"concurrency": CONCURRENCY, "wait_timeout": VM_SECONDS, "fail": False}
+        result = run.proxmox("proxmox_vms", cluster=run.cluster, vms=vms, **options)
     run.note_change(result)
-    run.state["outcomes"] = result["results"]
+    new = [host["name"] for host in hosts if in_inventory(host) and not host["exists"]]
+    taken = [name for name in new if not run.state["inventory"][name]["silence"]]
+    tag_hosts(run, dict.fromkeys(taken, "ready"))
+    run.state["outcomes"] = result["results"] + [{"name": name, "action": "added"} for name in taken]
     running = [host for host in hosts if host["name"] not in result["failed_vms"]]
     run.state["to_install"] = uninstalled_machines(running, result["vms"], again)
     run.state["boot_machines"] = run.boot_machines
@@ -57,7 +59,9 @@ def end_provisioning(run: Run) -> None:
     outcomes = [each for each in run.state["outcomes"] if each["name"] not in names] + installed
     failed = [each for each in outcomes if each["action"] == "failed"]
     run.state["outcomes"] = outcomes
-    run.state["started"] = [] if run.is_check else [each["name"] for each in outcomes if each["action"] != "failed"]
+    # In check mode only machines that exist can be looked at.
+    started = [each for each in outcomes if each["action"] == "added" or not run.is_check]
+    run.state["started"] = [each["name"] for each in started if each["action"] != "failed"]
     servers = run.names("server")
     if failed and servers and set(servers) <= {each["name"] for each in failed}:
         raise Refusal("\n".join(each["error"]["msg"] for each in failed))

@@ -15,9 +15,10 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ..module_utils._cluster.spec.normal import public
-from ..module_utils._cluster.spec.schema import INTERNAL, INTERNAL_PREFIX
+from ..module_utils._cluster.spec.schema import INTERNAL, INTERNAL_PREFIX, INVENTORY
 from ..module_utils._common.values import plain
 from ..module_utils._netboot.machines import bare_metal_machines
+from .stores import ProxmoxStore, ServerStore
 
 # The variable of localhost that holds what is known; see run_step.
 STATE = "slipway__run"
@@ -63,9 +64,35 @@ class Run:
 
     @functools.cached_property
     def variables(self) -> dict[str, Any]:
-        """All that the user has said in variables that begin with slipway_."""
+        """All that the user has said in variables that begin with slipway_, and of the machines of the inventory."""
         names = [name for name in self.vars if name.startswith("slipway_") and not name.startswith(INTERNAL_PREFIX)]
-        return {name: self.variable(name) for name in sorted(names) if name not in INTERNAL}
+        found = {name: self.variable(name) for name in sorted(names) if name not in INTERNAL}
+        # These may hold secrets, so the state only says which of them a machine has.
+        machines = {
+            name: {**each, **{key: self.host_variable(name, f"slipway_{key}") for key in each["secret"]}}
+            for name, each in self.state.get("inventory", {}).items()
+        }
+        return {**found, INVENTORY: machines} if machines else found
+
+    def host_variable(self, host: str, name: str) -> Any:
+        """A variable of another host, templates filled in; None where it has none."""
+        return plain(self.vars["hostvars"][host].get(name))
+
+    def learn(self, **state: Any) -> None:
+        """Note something that the specification depends on; that is worked out anew."""
+        self.state.update(state)
+        for name in ("variables", "spec"):
+            vars(self).pop(name, None)
+
+    @property
+    def has_proxmox(self) -> bool:
+        """Only a cluster that declares nothing but machines of its inventory does without."""
+        return not self.state.get("inventory") or bool(self.variable("slipway_proxmox"))
+
+    @property
+    def store(self) -> ProxmoxStore | ServerStore:
+        """The home of the cluster's record and run lock."""
+        return ProxmoxStore(self) if self.has_proxmox else ServerStore(self)
 
     @functools.cached_property
     def spec(self) -> dict[str, Any]:
@@ -157,17 +184,12 @@ class Run:
 
     def keep(self, **values: Any) -> None:
         """Renew the run lock, and keep values in the cluster's record; None takes one out."""
-        if self.is_check or not self.state.get("nonce"):
-            return
-        options = {"lock": "renewed", "lock_nonce": self.state["nonce"], "lock_job": self.state["verb"]}
-        result = self.proxmox("cluster_record", cluster=self.cluster, values=values, lock_ttl=LOCK_SECONDS, **options)
-        self.changed |= result["values_changed"]
-        self.state["record"] = result["record"]
+        if not self.is_check and self.state.get("nonce"):
+            self.store.keep(values)
 
     def unlock(self) -> None:
-        nonce = self.state.get("nonce")
-        if nonce:
-            self.proxmox("cluster_record", cluster=self.cluster, lock="released", lock_nonce=nonce)
+        if self.state.get("nonce"):
+            self.store.release()
             self.state["nonce"] = ""
 
     def close(self) -> None:
@@ -194,8 +216,6 @@ def real_path(name: str) -> str:
     return os.path.realpath(Path(name).expanduser())
 
 
-# Renewed for as long as the run lives.
-LOCK_SECONDS = 300
 # Of a task's result, not of the state that it carries.
 RESULT_KEYS = frozenset(
     ("begun_phase", "changed", "failed", "msg", "diff", "warnings", "invocation", "exception", "deprecations")

@@ -22,7 +22,7 @@ def look_outside(run: Run) -> None:
     asks = not run.state["silence"] and not run.state["offline"]
     found: dict[str, Any] = {"record": {}, "vms": {}}
     if asks:
-        found["record"] = run.proxmox("cluster_record_info", cluster=run.cluster, required=False)
+        found["record"] = run.store.read()
         found["vms"] = _compare_vms(run)
     servers = [server for server in planned.peers(run.hosts, "server") if server["address"]]
     kubeconfig = real_path(run.spec["kubeconfig"] or f"{run.cluster}.kubeconfig")
@@ -80,6 +80,7 @@ def _gather_looks(run: Run) -> dict[str, Any]:
     able = [name for name, view in members.items() if view.get("available")]
     chosen = next(iter([*able, *members]), "")
     seen = {name: run.registered("slipway__look").get(name, {}) for name in run.connected}
+    seen.update({name: {"msg": each["silence"]} for name, each in state["inventory"].items() if each["silence"]})
     return {
         "at": datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ"),
         "spec": run.spec,

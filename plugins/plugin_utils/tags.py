@@ -6,22 +6,27 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from ..module_utils._cluster.hosts import SET_ASIDE
+from ..module_utils._cluster.inventory import remembering
 from .run import Run
 
 
 def tag_hosts(run: Run, states: Mapping[str, str], roles: Mapping[str, str] | None = None) -> None:
-    """Write state and role of hosts: VMs get tags now, bare metal gets them in write_boot_entries.yml."""
+    """Write state and role of hosts: to tags or the record now, for bare metal in write_boot_entries.yml."""
     if run.state["offline"]:
         return
     roles = roles or {}
     metal = {each["name"]: each for each in run.metal}
-    virtual = [{name: each for name, each in tags.items() if name not in metal} for tags in (states, roles)]
+    others = {*metal, *run.state["inventory"]}
+    virtual = [{name: each for name, each in tags.items() if name not in others} for tags in (states, roles)]
     if any(virtual):
         run.note_change(run.proxmox("proxmox_vm_tags", cluster=run.cluster, states=virtual[0], roles=virtual[1]))
     for name in [each for each in metal if each in states or each in roles]:
         written = {"state": states.get(name), "role": roles.get(name)}
         tags = {**metal[name]["tags"], **{key: value for key, value in written.items() if value is not None}}
         run.state["boot_entries"].append({**metal[name], "entry": "local", "tags": tags})
+    own = {name: state for name, state in states.items() if name in run.state["inventory"]}
+    if own:
+        run.keep(id=run.state["cluster_id"], **remembering(run.state["record"], run.state["inventory"], own))
     for host in run.hosts:
         host["state"] = states.get(host["name"], host["state"])
 

@@ -5,9 +5,12 @@ from __future__ import annotations
 
 from typing import Any
 
+from ..module_utils._cluster.hosts import ON_SERVERS
 from ..module_utils._cluster.loadbalancer import PROFILES
 from ..module_utils._cluster.spec.declared import wanted_role
 from ..module_utils._cluster.verbs.choice import membership_refusal
+from ..module_utils._cluster.verbs.convergence import told_host
+from .inventory import forget_machines
 from .run import Refusal, Run, refuse
 from .tags import tag_hosts
 
@@ -49,15 +52,15 @@ def delete_machines(run: Run) -> None:
     """Destroy the VMs of hosts that have left the cluster; boot_entries are what the boot server still has of them."""
     names = run.state["chosen"]
     if run.state["verb"] != "destroy":
-        _refuse_members(run)
         replacing = run.state["record"].get("replacing") or {}
         left = {old: new for old, new in replacing.items() if old not in names}
         # A host that is deleted on purpose is no longer waited for by a repair that was killed.
         run.keep(**({} if run.state["verb"] == "repair" else {"replacing": left or None}))
     metal = [each["name"] for each in run.metal]
-    vms = [{"name": name, "state": "absent"} for name in names if name not in metal]
+    vms = [{"name": name, "state": "absent"} for name in names if name not in (*metal, *run.state["inventory"])]
     outcomes: list[dict[str, Any]] = [{"name": name, "action": "forgotten"} for name in names if name in metal]
-    if vms:
+    outcomes += forget_machines(run, names)
+    if vms and run.has_proxmox:
         result = run.proxmox("proxmox_vms", cluster=run.cluster, vms=vms)
         run.note_change(result)
         outcomes = result["results"] + outcomes
@@ -70,20 +73,31 @@ def delete_machines(run: Run) -> None:
     ]
 
 
-def _refuse_members(run: Run) -> None:
-    """A host that failed in an earlier play is left out of those that take hosts out of the cluster, without a word."""
-    leaving = [
-        name for name in run.state["told"] if any("leaving" in group for group in run.state["told"][name]["groups"])
-    ]
-    stayed = [name for name in leaving if name not in run.registered("slipway__has_left", leaving)]
+def plan_cleaning(run: Run) -> None:
+    """Insist that the hosts have left; then name the machines of the inventory that answer and have our claim."""
+    # A host that failed in an earlier play is left out of those that take hosts out of the cluster, without a word.
+    told, machines = run.state.get("told", {}), run.state["inventory"]
+    leaving = [name for name in told if any("leaving" in group for group in told[name]["groups"])]
+    stayed = [name for name in leaving if run.registered("slipway__has_left", leaving).get(name) is not True]
     if stayed:
         raise Refusal(
             f"{', '.join(stayed)} didn't leave the cluster, since something failed there before; see above. The"
             " machines were not destroyed. Run this again."
         )
+    ours = [name for name in run.state["chosen"] if name in machines and machines[name]["claim"]]
+    run.tell({name: told_host(["slipway_cleaned"]) for name in ours})
 
 
 # --- the virtual address
+
+
+def plan_retirement(run: Run) -> None:
+    """The servers have given the virtual address up; the load balancers forget them."""
+    # A server that is away gives it up in a later run.
+    if set(run.names("server")) <= set(run.registered("slipway__has_left")):
+        run.keep(**{ON_SERVERS: None})
+    balancers = [name for name in run.names("loadbalancer") if name in run.connected]
+    run.tell({name: told_host(["slipway_old_holders"]) for name in balancers})
 
 
 def check_balancers(run: Run) -> None:
@@ -96,6 +110,8 @@ def check_balancers(run: Run) -> None:
         why = "it has to be on exactly one machine"
         if sick:
             needs = "There keepalived and haproxy have to run, and haproxy has to reach a server"
+            if sick[0] in run.names("server"):
+                needs = "There keepalived has to run, and the server's own API has to answer"
             why = f"{', '.join(sick)} could not take it. {needs}"
         raise Refusal(
             f"{vip} stays where it is, on {' and '.join(holders) or 'no machine'}: {why}. site repairs them; status"

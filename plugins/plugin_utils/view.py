@@ -6,7 +6,8 @@ from __future__ import annotations
 from typing import Any
 
 from ..module_utils._cluster.verbs.table import VERBS
-from .run import LOCK_SECONDS, Run, real_path
+from .run import Run, real_path
+from .stores import LOCK_SECONDS
 
 
 def for_plays(run: Run) -> dict[str, Any]:
@@ -17,6 +18,8 @@ def for_plays(run: Run) -> dict[str, Any]:
     return {
         "cluster": run.cluster,
         "lock_ttl": LOCK_SECONDS,
+        # The relays to the servers keep theirs.
+        "needs_keeper": bool(run.state["nonce"]) and run.has_proxmox and not run.is_check,
         "vip": spec["endpoint"]["vip"] or "",
         "backup_dir": real_path(spec["backup_dir"] or "."),
         "patient": VERBS[run.state["verb"]].patient,

@@ -1,9 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Begin the phase
-  slipway.cluster.run_step: {name: phase, phase: delete machines}
-
-- name: Destroy the VMs
+- name: Destroy the VMs, and forget the other machines
   slipway.cluster.run_step:
     name: delete_machines
   register: slipway__run

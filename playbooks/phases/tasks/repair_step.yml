@@ -27,23 +27,23 @@
       slipway.cluster.machine_power:
         name: "{{ inventory_hostname }}"
         cluster: "{{ slipway_cluster }}"
-        power: "{{ slipway_power }}"
+        power: "{{ slipway_switch }}"
         state: restarted
         shutdown_timeout: "{{ 300 if slipway_step.reached else 0 }}"
         wait_timeout: "{{ slipway_step.timeout }}"
       delegate_to: localhost
-      when: slipway__action == 'reboot' and slipway_power | length > 0
+      when: slipway__action == 'reboot' and slipway_switch | length > 0
 
     - name: Give up where nobody can switch it
       ansible.builtin.fail:
-        msg: "{{ inventory_hostname }} is silent, and slipway_hosts names no power switch that could turn it off and on"
-      when: slipway__action == 'reboot' and slipway_power | length == 0 and not slipway_step.reached
+        msg: "{{ inventory_hostname }} is silent, and has no power switch (power, slipway_power): somebody has to go there"
+      when: slipway__action == 'reboot' and slipway_switch | length == 0 and not slipway_step.reached
 
     - name: Have it reboot itself
       ansible.builtin.reboot:
         reboot_timeout: "{{ slipway_step.timeout }}"
       ignore_unreachable: true
-      when: slipway__action == 'reboot' and slipway_power | length == 0
+      when: slipway__action == 'reboot' and slipway_switch | length == 0
 
     - name: Bring back a load balancer
       when: slipway_machine.role == 'loadbalancer'
@@ -53,7 +53,7 @@
             name: learn_host_keys
             host: "{{ inventory_hostname }}"
           delegate_to: localhost
-          when: slipway__action == 'reboot' and not slipway_step.reached and slipway_power.driver | default('') == 'proxmox'
+          when: slipway__action == 'reboot' and not slipway_step.reached and slipway_switch.driver | default('') == 'proxmox'
 
         - name: Wait for SSH
           ansible.builtin.wait_for_connection:

@@ -16,14 +16,14 @@
 
     - name: Give up where nothing can switch it off
       ansible.builtin.fail:
-        msg: slipway_hosts names no power switch that could do it.
-      when: slipway__answer is unreachable and slipway_power | length == 0
+        msg: it has no power switch (power, slipway_power).
+      when: slipway__answer is unreachable and slipway_switch | length == 0
 
     - name: Switch it off
       slipway.cluster.machine_power:
         name: "{{ inventory_hostname }}"
         cluster: "{{ slipway_cluster }}"
-        power: "{{ slipway_power }}"
+        power: "{{ slipway_switch }}"
         state: "off"
         shutdown_timeout: 0
         wait_timeout: 120

@@ -9,10 +9,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from .._common.distribution import RKE2
 from .._common.formats import minutes
 from . import hosts as planned
 from .rke2_host import rke2_settings
-from .spec.declared import wanted_role
+from .spec.declared import in_inventory, wanted_role
 from .spec.mirror import node_images
 from .spec.normal import Spec
 from .spec.windows import reboot_windows
@@ -36,9 +37,13 @@ def host_variables(host: Host, spec: Spec, state: State) -> dict[str, Any]:
     }
     if role == "loadbalancer":
         return {**variables, **_balancer_options(host, spec, state)}
+    variables.update(_rke2_options(host, role, spec, state, node))
     if role == "server":
         variables.update(_kured_options(spec, state["hosts"]))
-    return {**variables, **_rke2_options(host, role, spec, state, node)}
+        if planned.holds_vip(host, spec, state["record"]):
+            variables.update(_balancer_options(host, spec, state))
+            variables["loadbalancer_server_data_dir"] = variables["rke2_common_data_dir"]
+    return variables
 
 
 def _system_options(host: Host, role: str, spec: Spec, node: Mapping[str, Any]) -> dict[str, Any]:
@@ -50,6 +55,8 @@ def _system_options(host: Host, role: str, spec: Spec, node: Mapping[str, Any]) 
         "package_sources_apt": spec["packages"]["apt"],
         "package_sources_rpm": spec["packages"]["rpm"],
         "node_prep_role": role,
+        # Its node is called as in the inventory, whatever the machine calls itself.
+        **({"node_prep_hostname": ""} if in_inventory(host) else {}),
         "node_prep_storage": wish["storage"],
         "node_prep_packages": wish["packages"],
         "node_prep_sysctls": wish["sysctls"],
@@ -82,10 +89,11 @@ def _balancer_options(host: Host, spec: Spec, state: State) -> dict[str, Any]:
         "loadbalancer_profile": wish["profile"],
         # The one that was chosen first stays, also when the virtual address changes.
         "loadbalancer_router_id": wish["router_id"] or state["record"].get("vrrp_router_id") or 0,
-        "loadbalancer_peers": planned.peers(state["hosts"], "loadbalancer"),
+        "loadbalancer_peers": planned.holders(state["hosts"], spec, state["record"]),
         "loadbalancer_backends": planned.peers(state["hosts"], "server"),
         "loadbalancer_publish": wish["publish"],
         "loadbalancer_publish_clients": wish["publish_clients"],
+        "loadbalancer_frontends": wish["frontends"] or "",
         "loadbalancer_nodes": planned.peers(state["hosts"], "server") + planned.peers(state["hosts"], "agent"),
     }
 
@@ -122,6 +130,7 @@ def _rke2_options(host: Host, role: str, spec: Spec, state: State, node: Mapping
     return {
         **{f"rke2_{role}_{name}": value for name, value in options.items()},
         **{f"rke2_common_{name}": value for name, value in shared.items()},
+        "rke2_common_data_dir": node["config"].get("data-dir") or RKE2.data_dir,
         "rke2_common_images": node_images(spec, version) if version else [],
     }
 
@@ -154,10 +163,10 @@ def _kured_options(spec: Spec, hosts: list[Host]) -> dict[str, Any]:
     }
 
 
-def power_switch(host: Host, declared: Mapping[str, Any]) -> dict[str, Any]:
-    """How a host is switched, as machine_power takes it; empty where nothing can. declared is slipway_hosts."""
+def power_switch(host: Host, declared: Mapping[str, Any] | None) -> dict[str, Any]:
+    """How a host is switched, as machine_power takes it; empty where nothing can. declared has its power, by host."""
     if not host["metal"]:
         return {"driver": "proxmox"}
-    power = (declared.get(host["name"]) or {}).get("power") or {}
+    power = ((declared or {}).get(host["name"]) or {}).get("power") or {}
     # A magic packet can't switch anything off, and nobody is asked to.
     return {} if power.get("driver", "manual") in ("wol", "manual") else power

@@ -17,11 +17,28 @@ ALL = "slipway_machines"
 MEMBER_STATES = ("joined", "leaving", "quarantined")
 # A run leaves hosts in these states alone, unless it is asked for them.
 SET_ASIDE = ("leaving", "quarantined")
+# In the cluster's record while servers run keepalived.
+ON_SERVERS = "vip_on_servers"
 
 
 def peers(hosts: Hosts, role: str) -> list[dict[str, str]]:
     """Name and address of the hosts with a role, in the order of the plan."""
-    return [{key: host[key] for key in ("name", "address")} for host in hosts if host["role"] == role]
+    return [
+        {key: host[key] for key in ("name", "address")} for host in hosts if host["role"] == role and host["address"]
+    ]
+
+
+def holds_vip(host: Mapping[str, Any], spec: Mapping[str, Any], record: Mapping[str, Any]) -> bool:
+    """Whether a host may have the virtual address. Servers go on with it until their load balancers are there."""
+    mode = spec["endpoint"]["mode"]
+    on_servers = mode == "servers" or (mode == "loadbalancer" and bool(record.get(ON_SERVERS)))
+    return host["role"] == "loadbalancer" or (host["role"] == "server" and on_servers)
+
+
+def holders(hosts: Hosts, spec: Mapping[str, Any], record: Mapping[str, Any]) -> list[dict[str, str]]:
+    """Name and address of the hosts that may have the virtual address, the first choice first."""
+    able = [host for host in hosts if holds_vip(host, spec, record)]
+    return peers(able, "loadbalancer") + peers(able, "server")
 
 
 def endpoint(spec: Mapping[str, Any]) -> str:
@@ -75,7 +92,8 @@ def inventory_document(state: Mapping[str, Any], spec: Mapping[str, Any]) -> dic
     groups: dict[str, Any] = {}
     hosts: dict[str, Any] = {}
     for host in state["hosts"]:
-        if host["name"] in state["connected"]:
+        # Machines of the user's inventory stay there, with their own connection.
+        if host["name"] in state["connected"] and host["name"] not in state.get("inventory", ()):
             about = {"ansible_host": host["address"], "ansible_user": ssh["user"], "slipway_machine": host}
             if ssh["private_key_file"]:
                 about["ansible_ssh_private_key_file"] = ssh["private_key_file"]

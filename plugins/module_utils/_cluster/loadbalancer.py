@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from .._common.system_files import mark
-from .._node.loadbalancer import CONFIGS, UNITS
+from .._node.loadbalancer import CONFIGS, UNITS, WATCH_SCRIPT
 from .._node.vip import RUN
 
 MOST_PEERS = 20
@@ -83,13 +83,17 @@ def texts(
     values = {
         **options, **network, "name": name, "mark": mark("loadbalancer"), "run": RUN,
         "configs": CONFIGS, "units": UNITS, "bind": "::" if six else "*", "bind_options": " v4v6" if six else "",
+        "tracked": "api" if options["server_data_dir"] else "haproxy", "watch_script": WATCH_SCRIPT,
     }  # fmt: skip
-    found = {"configs": {"haproxy": render("haproxy.cfg", values)}, "units": {}}
+    # A server answers for the API itself.
+    has_haproxy = not options["server_data_dir"] or options["publish"] or options["frontends"]
+    found = {"configs": {"haproxy": render("haproxy.cfg", values)} if has_haproxy else {}, "units": {}, "watch": {}}
     if "interface" in network:
         own, addresses = own_address(options, name), [peer["address"] for peer in options["peers"]]
         # Order in the list is priority; adding one at the end changes nothing for the others.
         values |= {"own_address": own, "others": [each for each in addresses if each != own]}
         values |= {"priority": 250 - 10 * addresses.index(own), "timing": PROFILES[options["profile"]]}
         found["configs"]["keepalived"] = render("keepalived.conf", values)
-        found["units"] = {each: render(f"{each}.service.conf", values) for each in UNITS}
+        found["units"] = {each: render(f"{each}.service.conf", values) for each in found["configs"]}
+        found["watch"] = {"unit": render("watch.service", values)} if options["server_data_dir"] else {}
     return found

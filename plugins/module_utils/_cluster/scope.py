@@ -87,8 +87,8 @@ def servers(state: State, spec: Mapping[str, Any]) -> Scope:
     return Scope(["rke2_server"], allows_silence=True)
 
 
-def load_balancers(state: State, spec: Mapping[str, Any]) -> Scope:
-    return Scope(["loadbalancer"])
+def chosen_hosts(state: State, spec: Mapping[str, Any]) -> Scope:
+    return Scope(state["chosen"])
 
 
 def reachable_hosts(state: State, spec: Mapping[str, Any]) -> Scope:

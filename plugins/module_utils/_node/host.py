@@ -247,7 +247,7 @@ def configuration(config: Path, beside: Iterable[Path] = BESIDE) -> dict[str, An
 
 
 def digest(text: str) -> str:
-    return hashlib.sha256(text.encode()).hexdigest()
+    return hashlib.sha256(text.encode(errors="surrogateescape")).hexdigest()
 
 
 # Before the names of manifests that a user declares; the roles' own, such as kured's, begin with slipway- only.

@@ -11,6 +11,8 @@ from .settings import Machine
 
 CONFIGS = {"haproxy": "/etc/haproxy/haproxy.cfg", "keepalived": "/etc/keepalived/keepalived.conf"}
 UNITS = {daemon: f"/etc/systemd/system/{daemon}.service.d/slipway.conf" for daemon in CONFIGS}
+# On a server that holds the virtual address itself.
+WATCH_UNIT, WATCH_SCRIPT = f"/etc/systemd/system/{vip.WATCH}.service", "/etc/slipway/watch_api.py"
 
 
 def converge(machine: Machine, options: Mapping[str, Mapping[str, str]]) -> None:
@@ -19,25 +21,46 @@ def converge(machine: Machine, options: Mapping[str, Mapping[str, str]]) -> None
     configs and units are texts by daemon; where there are no units, the machine is a load balancer already. Only a
     restart of keepalived is left to the role: that happens on one load balancer at a time.
     """
-    configs, units = options["configs"], options["units"]
+    if options.get("absent"):
+        remove(machine, "keepalived", "haproxy")
+        machine.unit(f"{vip.WATCH}.service", on=False)
+        for path in (WATCH_UNIT, WATCH_SCRIPT):
+            machine.write(path, None)
+        return
+    configs, units, watch = options["configs"], options["units"], options["watch"]
+    if watch and "haproxy" not in configs:
+        remove(machine, "haproxy")
+    watching = [machine.write(WATCH_SCRIPT, watch["script"]), machine.write(WATCH_UNIT, watch["unit"])] if watch else []
     # The units come before the packages: Debian starts haproxy as soon as it is installed, and by then its unit has to
     # write the tracked file.
     written = [machine.write(UNITS[daemon], text) for daemon, text in units.items()]
     machine.need(list(units))
-    if machine.run(["getsebool", "haproxy_connect_any"])[1].strip().endswith("off"):
+    if "haproxy" in configs and machine.run(["getsebool", "haproxy_connect_any"])[1].strip().endswith("off"):
         machine.do("let haproxy use the ports of Kubernetes", "setsebool", "-P", "haproxy_connect_any", "on")
     for daemon, text in configs.items():
         machine.write(CONFIGS[daemon], text, validate=lambda new, daemon=daemon: complaint(machine, daemon, new))
     names = [f"{daemon}.service" for daemon in configs]
     if (
-        any(written)
+        any(written + watching)
         or "yes" in machine.run(["systemctl", "show", "--property", "NeedDaemonReload", "--value", *names])[1]
     ):
         machine.do("read the units again", "systemctl", "daemon-reload")
+    if watch:
+        machine.unit(f"{vip.WATCH}.service", restart=any(watching))
     for daemon, text in configs.items():
         load(machine, daemon, text, units.get(daemon))
         if units:
             machine.unit(f"{daemon}.service")
+
+
+def remove(machine: Machine, *daemons: str) -> None:
+    """Switch daemons off that were set up here; somebody else's stay. The unit goes last, as it tells ours."""
+    for daemon in daemons:
+        if machine.path(UNITS[daemon]).exists():
+            machine.unit(f"{daemon}.service", on=False)
+            for path in (CONFIGS[daemon], UNITS[daemon]):
+                machine.write(path, None)
+            machine.do("read the units again", "systemctl", "daemon-reload")
 
 
 def load(machine: Machine, daemon: str, config: str, unit: str | None) -> None:

@@ -16,7 +16,7 @@ BACKEND = re.compile(r"^\s*server\s+(\S+)\s+(\S+):\d+\s", re.MULTILINE)
 
 def backends(text: str) -> list[dict[str, str]]:
     """The servers that haproxy was told, each once although it stands in two back ends; applications have others."""
-    own = text.partition("\nfrontend published-")[0]
+    own = re.split(r"\nfrontend published-|\n# Your own\n", text)[0]
     return [{"name": name, "address": address} for name, address in dict(BACKEND.findall(own)).items()]
 
 

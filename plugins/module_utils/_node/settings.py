@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import functools
+import json
 import re
 import stat
 from pathlib import Path
@@ -13,6 +14,8 @@ from .._common.errors import SlipwayError
 from . import host
 
 PACKAGE_MANAGERS = {"apt-get": "apt", "dnf": "dnf", "zypper": "zypper"}
+# On a machine that existed before its cluster: whose it is, and the files that were replaced since.
+CLAIM, ORIGINALS = "/var/lib/slipway/claim.json", "/var/lib/slipway/originals.json"
 OFF = ("", "disabled", "masked", "masked-runtime")
 
 
@@ -101,10 +104,10 @@ class Machine:
         if text is None:
             target.unlink()
             return True
-        for folder in reversed(target.parents):
-            if not folder.exists():
-                folder.mkdir()
-                folder.chmod(0o755)  # whatever root's umask is: others may read a kubeconfig there
+        folders = [folder for folder in reversed(target.parents) if not folder.exists()]
+        for folder in folders:
+            folder.mkdir()
+            folder.chmod(0o755)  # whatever root's umask is: others may read a kubeconfig there
         new = target.with_name(f".{target.name}.slipway")
         new.unlink(missing_ok=True)
         new.touch(mode=0o600)
@@ -114,8 +117,21 @@ class Machine:
         if wrong:
             new.unlink()
             raise SettingsError(f"Unable to write {path}: {wrong}")
+        if self.path(CLAIM).exists():
+            self._keep_original(path, text, folders)
         new.replace(target)
         return True
+
+    def _keep_original(self, path: str, text: str, folders: list[Path]) -> None:
+        """Note how to undo a write. A file that somebody has edited since the last one counts as theirs."""
+        originals, target, before = json.loads(self.read(ORIGINALS) or "{}"), self.path(path), self.read(path)
+        was = originals.get(path)
+        if not was or host.digest(before) != was["written"]:
+            there = target.exists() and not (was and was["text"] is None)
+            was = {"text": before if there else None, "mode": stat.S_IMODE(target.stat().st_mode) if there else None}
+            was["folders"] = [f"/{folder.relative_to(self.root)}" for folder in folders]
+        originals[path] = {**was, "written": host.digest(text)}
+        host.replace(self.path(ORIGINALS), json.dumps(originals).encode())
 
     def units(self, *names: str) -> dict[str, dict[str, str]]:
         """Properties of the units that exist, by their own name, in the order of the names."""

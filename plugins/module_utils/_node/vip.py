@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import json
 import re
 import socket
@@ -16,6 +17,8 @@ from .settings import SettingsError
 
 # Where the units of haproxy and keepalived note what they have loaded, and whether this machine may have the address.
 RUN = "/run/slipway-vip"
+# The unit that notes there whether a server's own API is ready.
+WATCH = "slipway-watch-api"
 # How many times the network is asked, and for how many seconds it is listened to then.
 PACE = 3, 0.2
 ARP = 0x0806
@@ -41,6 +44,15 @@ def interface_of(links, address):
     for link in links:
         if any(info.get("local") == address for info in link.get("addr_info", [])):
             return link["ifname"]
+    return ""
+
+
+def interface_near(links, address):
+    """The name of the interface whose network has this address; empty when none has."""
+    for link in links:
+        for info in (each for each in link.get("addr_info", []) if "local" in each):
+            if ipaddress.ip_address(address) in ipaddress.ip_network(f"{info['local']}/{info['prefixlen']}", False):
+                return link["ifname"]
     return ""
 
 
@@ -169,14 +181,16 @@ def hear(interface, local, router_id, seconds):
 def look(run, address, stats_port):
     """The machine's links, and whether it has the address, is a load balancer, and could have the address."""
     found = links(run)
-    units = ["systemctl", "show", "--property", "LoadState,ActiveState", "keepalived.service", "haproxy.service"]
-    keepalived, _separator, haproxy = run(units)[1].partition("\n\n")
+    names = ("keepalived", "haproxy", WATCH)
+    units = host.show_units(run, names)
+    keepalived, haproxy, watch = (units.get(name, {}) for name in names)
     # keepalived may take the address while this file says 0. haproxy itself knows whether a server is behind it.
-    may = host.read(Path(RUN, "haproxy")).strip() == "0" and "ActiveState=active" in keepalived
+    tracked = host.read(Path(RUN, "api" if watch.get("exists") else "haproxy")).strip()
+    may = tracked == "0" and keepalived.get("active") == "active"
     return found, {
         "held": interface_of(found, host.plain_name(address)) != "",
-        "configured": "LoadState=loaded" in keepalived and "LoadState=loaded" in haproxy,
-        "able": may and is_healthy(stats_port),
+        "configured": bool(keepalived.get("exists") and (haproxy.get("exists") or watch.get("exists"))),
+        "able": may and (watch["running"] if watch.get("exists") else is_healthy(stats_port)),
         "debian": Path("/etc/debian_version").exists(),
     }
 

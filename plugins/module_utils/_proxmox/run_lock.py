@@ -12,18 +12,31 @@ import datetime
 import functools
 import itertools
 import json
-import os
-import re
 import secrets
-import socket
-import subprocess
 import time
 import typing as t
-from dataclasses import asdict, dataclass, field, replace
-from pathlib import Path
+from dataclasses import dataclass, field, replace
 
 from .._common.errors import Refused, SlipwayError, doing
 from .._common.progress import Progress
+from .._common.record import (
+    EVER,
+    KEEPER_LOOKS_EVERY,
+    Controller,
+    LockHeld,
+    NoCluster,
+    find_controller,
+    is_gone,
+    is_here,
+    lock_problem,
+    lost_lock,
+    merge_values,
+    new_lock,
+    now,
+    refusal,
+    renewal,
+    stamp,
+)
 from .._common.tags import machine_from, new_tags, rewritten
 from .api import tasks
 from .api.config import description_of
@@ -34,7 +47,6 @@ from .api.errors import (
     Locked,
     NotFound,
     PermissionDenied,
-    ProxmoxError,
     Unanswered,
 )
 from .api.snapshot import Snapshot, Vm, adopt_unfinished, read_snapshot, read_vm
@@ -46,181 +58,13 @@ if t.TYPE_CHECKING:
 
 # Proxmox takes 8192 characters of notes.
 MAX_NOTES = 8192
-RESERVED = ("cluster", "created", "created_by", "lock", "format")
 TRIES = 20
 SILENCES = 4
 TASK_SECONDS = 120
-# Seconds. Where a job's container ends with its job, there is little time to give the lock back.
-KEEPER_LOOKS_EVERY = 0.2
-# Before any lock has ended.
-EVER = datetime.datetime.min.replace(tzinfo=datetime.timezone.utc)
-
-
-class NoCluster(SlipwayError):
-    """A run that needs a cluster names one that nobody has."""
-
-    kind = "no_cluster"
 
 
 class Overtaken(Refused):
     """Somebody else wrote the record at the same moment: look again."""
-
-
-class LockHeld(ProxmoxError):
-    """Another run has the lock, which the structured error contains."""
-
-    kind = "lock_held"
-
-
-def now() -> datetime.datetime:
-    return datetime.datetime.now(datetime.timezone.utc).replace(microsecond=0)
-
-
-def stamp(moment: datetime.datetime) -> str:
-    return moment.strftime("%Y-%m-%dT%H:%M:%SZ")
-
-
-def moment(text: str) -> datetime.datetime:
-    return datetime.datetime.strptime(text, "%Y-%m-%dT%H:%M:%SZ").replace(tzinfo=datetime.timezone.utc)
-
-
-# -- who runs us
-
-
-@dataclass(frozen=True)
-class Controller:
-    """The process that the lock lives and dies with."""
-
-    host: str
-    boot_id: str
-    pid_ns: str
-    pid: int
-    start: int | str
-
-
-@dataclass(frozen=True)
-class Process:
-    parent: int
-    # Ticks since the boot on Linux, the date and time elsewhere.
-    start: int | str
-    arguments: list[str]
-
-
-def read_process(proc: Path, pid: int) -> Process | None:
-    """None when there is none, or only a zombie."""
-    if not proc.is_dir():
-        return _ask_ps(pid)
-    try:
-        text = (proc / str(pid) / "stat").read_text()
-        arguments = (proc / str(pid) / "cmdline").read_bytes().split(b"\0")
-    except OSError:
-        return None
-    # The command name may contain blanks and parentheses; the fields follow the last one.
-    fields = text.rsplit(")", 1)[-1].split()
-    if fields[0] in ("Z", "X"):
-        return None
-    return Process(int(fields[1]), int(fields[19]), [os.fsdecode(each) for each in arguments])
-
-
-def _ask_ps(pid: int) -> Process | None:
-    """For macOS, which has no /proc."""
-    columns = [argument for name in ("ppid", "state", "lstart", "command") for argument in ("-o", f"{name}=")]
-    # Not by the module: there is no module here.
-    done = subprocess.run(  # pylint: disable=ansible-bad-function
-        ["ps", "-ww", *columns, "-p", str(pid)],
-        env={**os.environ, "LC_ALL": "C"}, capture_output=True, text=True, check=False,
-    )  # fmt: skip
-    words = done.stdout.split()
-    if len(words) < 8 or words[1].startswith("Z"):
-        return None
-    # Blanks in paths can't be told from those between arguments.
-    program = re.search(r"(?:^|[/ ])(ansible(?:-playbook|-console)?)(?: |$)", " ".join(words[7:]))
-    return Process(int(words[0]), " ".join(words[2:7]), [program[1]] if program else words[7:])
-
-
-def find_controller(proc: Path = Path("/proc"), pid: int | None = None) -> Controller:
-    """The topmost ansible-playbook above this process: modules come and go, the run stays."""
-    chain: list[tuple[int, Process]] = []
-    current = pid if pid is not None else os.getpid()
-    while current > 0:
-        process = read_process(proc, current)
-        if process is None:
-            break
-        chain.append((current, process))
-        current = process.parent
-    chosen = chain[1] if len(chain) > 1 else chain[0]
-    for names in ({"ansible-playbook"}, {"ansible", "ansible-console"}):
-        # The program itself, or an interpreter whose first argument is it.
-        found = [each for each in chain if names & {Path(argument).name for argument in each[1].arguments[:3]}]
-        if found:
-            chosen = found[-1]
-            break
-    boot = namespace = ""
-    with contextlib.suppress(OSError):
-        # Where a start is a date, processes of another boot can't be confused with ours.
-        boot = (proc / "sys/kernel/random/boot_id").read_text().strip() if proc.is_dir() else "any"
-    with contextlib.suppress(OSError):
-        namespace = str((proc / "self/ns/pid").readlink())
-    return Controller(socket.gethostname(), boot, namespace, chosen[0], chosen[1].start)
-
-
-def is_here(controller: t.Mapping[str, t.Any], here: Controller) -> bool:
-    """Same host, same boot, same PID namespace (containers share the former): its processes can be seen."""
-    keys = ("host", "boot_id", "pid_ns")
-    return bool(here.boot_id) and all(controller.get(key) == getattr(here, key) for key in keys)
-
-
-def is_gone(controller: t.Mapping[str, t.Any], here: Controller, proc: Path = Path("/proc")) -> bool:
-    """Certainly dead: it would be here, and isn't."""
-    if not is_here(controller, here) or read_process(proc, 1) is None:  # mounted with hidepid, /proc hides other users'
-        return False
-    try:
-        process = read_process(proc, int(controller["pid"]))
-    except (KeyError, TypeError, ValueError):
-        return False
-    return process is None or process.start != controller.get("start")
-
-
-# -- decisions, pure
-
-
-def lock_problem(
-    lock: t.Mapping[str, t.Any] | None,
-    here: Controller,
-    at: datetime.datetime,
-    *,
-    nonce: str | None = None,
-    break_lock: str | None = None,
-    gone: t.Callable[[t.Mapping[str, t.Any], Controller], bool] = is_gone,
-) -> str | None:
-    """Why the lock can't be had; None when it is free, ours, stale or to be taken over."""
-    if not lock or (lock.get("nonce") and lock["nonce"] in (nonce, break_lock)):
-        return None
-    try:
-        ended = moment(lock["expires"]) < at
-    except (KeyError, ValueError):
-        ended = True  # a lock that never ends would never let anybody in again
-    if ended or gone(lock.get("controller") or {}, here):
-        return None
-    return f"the run lock is held by {lock.get('holder')} since {lock.get('since')} for {lock.get('job') or 'a run'}"
-
-
-def renewal(ttl: float) -> float:
-    """Seconds after which the keeper renews a lock."""
-    return min(ttl, 300) / 3
-
-
-def refusal(cluster: str, words: str, lock: t.Mapping[str, t.Any]) -> LockHeld:
-    return LockHeld(
-        words,
-        lock=dict(lock),
-        action=f"take the run lock of cluster {cluster}",
-        way_out=(
-            f"Wait until that run has ended. Should it be dead, the lock ends by itself at {lock.get('expires')}. "
-            f"If that run is certainly dead (a cancelled AWX job), take the lock over with its nonce: "
-            f"-e slipway_break_lock={lock.get('nonce')} (of this module: break_lock)."
-        ),
-    )
 
 
 def how_to_move(machine: t.Mapping[str, t.Any], nodes: t.Mapping[str, bool]) -> str | None:
@@ -233,14 +77,6 @@ def how_to_move(machine: t.Mapping[str, t.Any], nodes: t.Mapping[str, bool]) -> 
         f"PVE node {here} is offline, and the record lies there. It has no disk, so it can go on elsewhere: as root on "
         f"{live}, run mv {folders[0]}{machine['vmid']}.conf {folders[1]} and then this again."
     )
-
-
-def merge_values(record: t.Mapping[str, t.Any], values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """New values win; a value of null removes its key."""
-    clash = sorted(set(values) & set(RESERVED))
-    if clash:
-        raise Refused(f"values: {', '.join(clash)} belongs to the record itself", way_out="Choose other keys.")
-    return {key: value for key, value in {**record, **values}.items() if values.get(key, "") is not None}
 
 
 def dump(record: t.Mapping[str, t.Any]) -> str:
@@ -370,18 +206,7 @@ class Records:
         tasks.run(self.client, method, path, params, action=action, timeout=TASK_SECONDS)
 
     def _new_lock(self, request: Request, since: str | None = None) -> dict[str, t.Any]:
-        at = now()
-        # Jobs of AWX run in containers, whose host names tell nobody anything.
-        job = os.environ.get("JOB_ID") if "AWX_HOST" in os.environ else None
-        return {
-            "holder": f"AWX job {job} on {self.here.host}" if job else self.here.host,
-            "job": request.job or "",
-            "since": since or stamp(at),
-            "expires": stamp(at + datetime.timedelta(seconds=request.ttl)),
-            "ttl": request.ttl,
-            "nonce": self._nonce,
-            "controller": asdict(self.here),
-        }
+        return new_lock(self.here, request.job or "", request.ttl, self._nonce, since)
 
     def _create(self, request: Request, used: set[int]) -> Result:
         """POST a new record, lock included."""
@@ -521,13 +346,7 @@ class Records:
                 after.pop("lock", None)
             return None
         if not ours:
-            holder = f"now {lock.get('holder')} holds it" if lock else "nobody holds it"
-            raise LockHeld(
-                f"this run has lost it, {holder}",
-                lock=dict(lock),
-                action=f"renew the run lock of cluster {self.cluster}",
-                way_out="Stop here and run again: another run may have changed the cluster meanwhile.",
-            )
+            raise lost_lock(self.cluster, lock)
         expires = stamp(now() + datetime.timedelta(seconds=request.ttl))
         after["lock"] = {**lock, "expires": expires, "ttl": request.ttl}
         return request.nonce

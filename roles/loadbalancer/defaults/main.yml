@@ -11,6 +11,8 @@ loadbalancer_supervisor_port: 9345
 loadbalancer_stats_port: 8404
 loadbalancer_publish: {}
 loadbalancer_publish_clients: false
+loadbalancer_frontends: ""
 loadbalancer_nodes: []
+loadbalancer_server_data_dir: ""
 loadbalancer_timeout: 30
 loadbalancer_retire: false

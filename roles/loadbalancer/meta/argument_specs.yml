@@ -117,6 +117,16 @@ argument_specs:
         description: Whether those ports tell the clients' addresses by the PROXY protocol, which has to be expected there.
         type: bool
         default: false
+      loadbalancer_frontends: &frontends
+        description: Sections of your own for the end of C(haproxy.cfg).
+        type: str
+        default: ""
+      loadbalancer_server_data_dir: &server
+        description: >-
+          RKE2's data directory, on a server that holds the virtual address itself. It does so only while its own API is
+          ready, and has haproxy only for O(loadbalancer_publish) and O(loadbalancer_frontends).
+        type: str
+        default: ""
       loadbalancer_nodes: &nodes
         description: The machines behind O(loadbalancer_publish).
         type: list
@@ -141,6 +151,8 @@ argument_specs:
       loadbalancer_stats_port: *stats_port
       loadbalancer_publish: *publish
       loadbalancer_publish_clients: *publish_clients
+      loadbalancer_frontends: *frontends
+      loadbalancer_server_data_dir: *server
       loadbalancer_nodes: *nodes
   step_down:
     short_description: Give the virtual address away before the machine goes down, or for good
@@ -170,6 +182,8 @@ argument_specs:
       loadbalancer_peers: *peers
       loadbalancer_api_port: *api_port
       loadbalancer_timeout: *timeout
+  absent:
+    short_description: Switch keepalived and haproxy off and remove their files; C(step_down) comes before
   look:
     short_description: See how a load balancer is
     description:

@@ -22,4 +22,4 @@
     msg: >-
       {{ loadbalancer_vip }} doesn't answer on port {{ loadbalancer_api_port }}, seen from {{ inventory_hostname }}.
       Look at 'journalctl -u keepalived -u haproxy' there, and at the firewall rules for IP protocol 112.
-  when: not ansible_check_mode
+  when: not ansible_check_mode and not loadbalancer_server_data_dir # a server's API may come later

@@ -17,7 +17,7 @@
     msg: >-
       {{ inventory_hostname }} can't be spared: none of the other load balancers
       ({{ __loadbalancer_others | join(', ') or 'there are none' }}) could take {{ loadbalancer_vip }} over, since
-      keepalived or haproxy doesn't run there, or haproxy reaches no server. Run site to repair them first.
+      keepalived or haproxy doesn't run there, or no API answers behind it. Run site to repair them first.
   when:
     - __loadbalancer_able == [inventory_hostname]
     # The only one there is may be rebooted.
@@ -55,7 +55,7 @@
         name: haproxy
         state: stopped
         enabled: false
-      when: loadbalancer_retire
+      when: loadbalancer_retire and not loadbalancer_server_data_dir
   rescue:
     - name: Take the virtual address back
       ansible.builtin.systemd_service:

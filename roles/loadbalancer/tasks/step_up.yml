@@ -4,6 +4,7 @@
   ansible.builtin.systemd_service:
     name: haproxy
     state: started
+  when: not loadbalancer_server_data_dir
 
 - name: Start keepalived, and wait until it can take the address over
   ansible.builtin.command:

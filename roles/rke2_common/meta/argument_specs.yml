@@ -77,6 +77,10 @@ argument_specs:
         type: path
         required: true
       rke2_common_data_dir: *data_dir
+  uninstall:
+    short_description: Take RKE2, its data, mounts and interfaces off a machine, without a word to its cluster
+    options:
+      rke2_common_data_dir: *data_dir
   remove:
     short_description: Take a node out of the cluster, and RKE2 off its machine
     description:

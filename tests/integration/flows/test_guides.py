@@ -39,7 +39,7 @@ READ = {
     "docs/hosts.md": "",
 }
 # These need more than a cluster, and have tests of their own.
-ELSEWHERE = {"docs/air_gap.md", "docs/awx.md", "docs/bare_metal.md"}
+ELSEWHERE = {"docs/air_gap.md", "docs/awx.md", "docs/bare_metal.md", "docs/existing_machines.md"}
 PROGRAMS = r"(?:ansible|ansible-\w+|pip|python3|export|read|unset|printf|\.|kubectl)"
 COMMAND = re.compile(rf"(?:[A-Z_]+=\S+ )*{PROGRAMS} ")
 OUTSIDE = ("python3 ", "pip ", "ansible-galaxy ")
@@ -97,7 +97,7 @@ class Reader:
         shutil.copy(self.lab.example / "group_vars/all.yml", variables / "1-example.yml")
         shutil.copy(self.lab.folder / "vars.yml", variables / "2-own.yml")
         identity = pyrage.x25519.Identity.generate()
-        (self.folder / "key.txt").write_text(str(identity))
+        (self.folder / "age-key.txt").write_text(str(identity))
         backups = {
             "slipway_backup_dir": f"{self.folder}/backup",
             "slipway_backup_recipients": [str(identity.to_public())],

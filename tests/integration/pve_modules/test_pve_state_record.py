@@ -7,6 +7,7 @@ import threading
 
 import pytest
 from ansible_collections.slipway.cluster.plugins.module_utils._common.tags import with_family
+from ansible_collections.slipway.cluster.plugins.module_utils._common import record as common_record
 from ansible_collections.slipway.cluster.plugins.module_utils._proxmox import run_lock as record
 from ansible_collections.slipway.cluster.plugins.module_utils._proxmox.api.client import Client, Connection
 from ansible_collections.slipway.cluster.plugins.module_utils._proxmox.vm.lifecycle_tags import change_tags
@@ -223,6 +224,7 @@ def ahead(monkeypatch):
         return right() + datetime.timedelta(hours=threading.current_thread() is threading.main_thread())
 
     monkeypatch.setattr(record, "now", now)
+    monkeypatch.setattr(common_record, "now", now)
 
 
 def elsewhere(lab, action):

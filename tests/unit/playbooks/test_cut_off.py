@@ -40,7 +40,7 @@ def play(tmp_path):
         (tmp_path / "play.yml").write_text(json.dumps([PLAY, last]))
         cut_off = "slipway_cut_off" in told["groups"]
         variables = {
-            "slipway_power": power_switch(host, hosts),
+            "slipway_switch": power_switch(host, hosts),
             "slipway_cluster": "prod",
             **told["variables"],
             **machine,

@@ -7,7 +7,8 @@ import os
 
 import pytest
 from ansible_collections.slipway.cluster.plugins.module_utils._common.errors import Refused
-from ansible_collections.slipway.cluster.plugins.module_utils._proxmox import run_lock as r
+from ansible_collections.slipway.cluster.plugins.module_utils._proxmox import run_lock
+from ansible_collections.slipway.cluster.plugins.module_utils._common import record as r
 
 HERE = r.Controller("control1", "boot-1", "pid:[1]", 100, 5000)
 NOW = datetime.datetime(2026, 1, 1, 12, 0, 0, tzinfo=datetime.timezone.utc)
@@ -134,17 +135,17 @@ def test_values_are_merged_and_removed():
 
 def test_the_record_survives_its_storage():
     record = {"cluster": "prod", "x": "ä\n", "n": [1, {"y": None}]}
-    assert r.load(r.dump(record) + "\n", "VM 1") == record
+    assert run_lock.load(run_lock.dump(record) + "\n", "VM 1") == record
     with pytest.raises(Refused, match="8192"):
-        r.dump({"x": "y" * 9000})
+        run_lock.dump({"x": "y" * 9000})
     with pytest.raises(Refused, match="no cluster record"):
-        r.load("hello", "VM 1")
+        run_lock.load("hello", "VM 1")
     with pytest.raises(Refused, match="not an object"):
-        r.load("[]", "VM 1")
+        run_lock.load("[]", "VM 1")
 
 
 def test_moments_round_trip():
-    assert r.moment(r.stamp(NOW)) == NOW
+    assert r.parse_moment(r.stamp(NOW)) == NOW
 
 
 def test_without_proc_ps_tells_the_same(tmp_path):

@@ -16,14 +16,14 @@ from .check_network import endpoint_errors, inside, network_errors
 from .check_plan import machine_errors
 from .check_power import power_errors
 from .check_vm import nic_errors, vm_errors
-from .declared import class_of, classes_and_hosts, count_machines, network_of, split_name, trailing_number
+from .declared import class_of, classes_and_hosts, count_machines, in_inventory, network_of, split_name, trailing_number
 from .normal import Spec, normalise
 from .plan import is_metal, plan_machines
 from .rke2_config import KEYS, release_of, rke2_config_errors, tidied
 from .rke2_keys import FIRST_MINOR
 from .rke2_rules import RKE2_RULES
 from .rke2_settings import settings
-from .schema import VARIABLES
+from .schema import INVENTORY, VARIABLES
 from .shape import shape_errors
 from .vm_rules import VM_RULES
 from .windows import window_errors
@@ -85,7 +85,17 @@ def spec_errors(
     unique: dict[tuple[str, str], Problem] = {}
     for each in found:
         unique.setdefault((each["path"], each["problem"]), each)
-    return sorted(unique.values(), key=_by_variable)
+    return [{**each, "path": _as_written(each["path"], given)} for each in sorted(unique.values(), key=_by_variable)]
+
+
+def _as_written(path: str, given: Mapping[str, Any]) -> str:
+    """The variable where the user has said it: a machine of the inventory is in slipway_hosts only to the checks."""
+    for name in given.get(INVENTORY) or ():
+        own = re.match(rf"slipway_hosts\.{re.escape(name)}(\.|$)", path)
+        if own:
+            return f"{name}: slipway_{path[own.end() :]}" if own[1] else name
+    is_read = INVENTORY in given and not given.get("slipway_network")
+    return "the machines' network" if is_read and path == "slipway_network.cidr" else path
 
 
 def _within(path: str, broken: set) -> bool:
@@ -110,9 +120,14 @@ def _proxmox(spec: Spec) -> Iterator[Problem]:
 def _classes(spec: Spec) -> Iterator[Problem]:
     servers = count_machines(spec, "server")
     paths = [f"slipway_classes.{name}.count" for name, each in spec["classes"].items() if each["role"] == "server"]
+    listed = [each["role"] for each in spec["classes"].values() if in_inventory(each)]
     if spec["classes"] and not servers:
         fix = "set count: 1 or 3" if paths else "add a class with role: server and count: 1 or 3"
+        if listed and not paths:
+            paths, fix = ["rke2_server"], "put one or three machines into this group of the inventory"
         yield problem(paths[0] if paths else "slipway_classes", "there is no server", fix)
+    elif "server" in listed:
+        pass  # their number is even between delete_host and the next machine; see inventory_errors
     elif servers and servers % 2 == 0:
         words = f"an even number survives no more failures than {servers - 1}, and is easier to split"
         yield problem(" + ".join(paths), f"{servers} servers: {words}", f"declare {servers - 1} or {servers + 1}")
@@ -166,7 +181,11 @@ def _overlaps(spec: Spec) -> Iterator[Problem]:
 def _hosts(spec: Spec) -> Iterator[Problem]:
     for name, host in spec["hosts"].items():
         path, class_name = f"slipway_hosts.{name}", class_of(spec, name, host)
-        if class_name in spec["classes"]:
+        if in_inventory(host):
+            yield from power_errors(f"{path}.power", host["power"], "not needed")
+            if host["power"]["driver"] == "wol":
+                yield problem(f"{path}.power", "a magic packet can't switch off a machine that hangs", "remove it")
+        elif class_name in spec["classes"]:
             yield from _host(path, name, host, class_name, spec)
         elif class_name:
             fix = choose_from(class_name, spec["classes"], "class")
@@ -210,7 +229,9 @@ def _class_hint(name: str, spec: Spec) -> str:
     guess = nearest(name, likely) if re.search(r"\d$", name) else None
     if guess:
         return f"did you mean {guess}? Otherwise set class"
-    return f"set class to one of {', '.join(natural_sort(spec['classes'])) or 'slipway_classes'}"
+    if not spec["classes"] or any(map(in_inventory, spec["classes"].values())):
+        return "set class; or, for a machine of the inventory, set slipway_labels and the like as its own variables"
+    return f"set class to one of {', '.join(natural_sort(spec['classes']))}"
 
 
 def _wanted_version(spec: Spec, resolved: str) -> str:

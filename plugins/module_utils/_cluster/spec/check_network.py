@@ -9,13 +9,15 @@ from typing import Any
 from ..._common.distribution import RKE2
 from ..._common.formats import parse_address, parse_network
 from ..._common.values import Problem, problem
-from .declared import count_machines, network_of
+from .declared import count_machines, in_inventory, network_of
 from .normal import Spec
 from .rke2_settings import settings
 
 # RKE2's own, for pods and for services; and where the first address of a node is one of IPv6.
 INNER_NETWORKS = {"cluster-cidr": "10.42.0.0/16", "service-cidr": "10.43.0.0/16"}
 INNER_NETWORKS6 = {"cluster-cidr": "fd00:42::/56", "service-cidr": "fd00:43::/112"}
+# The role of the hosts that hold the virtual address, by the end point's mode.
+HOLDERS = {"loadbalancer": "loadbalancer", "servers": "server"}
 
 
 def inside(path: str, value: str, spec: Spec, what: str, key: str = "cidr", class_name: str = "") -> Iterator[Problem]:
@@ -72,8 +74,8 @@ def _own_network(name: str, each: Mapping[str, Any], spec: Spec) -> Iterator[Pro
     elif main.overlaps(network):
         words = f"{network} overlaps with slipway_network.cidr: hosts would not use the router"
         yield problem(f"{path}.cidr", words, "choose another network, or leave it out")
-    if each["role"] == "loadbalancer":
-        words = "the virtual address is one of slipway_network.cidr, and load balancers hold it"
+    if each["role"] == HOLDERS.get(spec["endpoint"]["mode"], "loadbalancer"):
+        words = "the virtual address is one of slipway_network.cidr, and these machines hold it"
         yield problem(f"{path}.cidr", words, "leave it out")
     if spec["network"]["cidr6"]:
         words = "its machines would have their IPv6 addresses in slipway_network.cidr6, which is elsewhere"
@@ -160,16 +162,24 @@ def _second_network(spec: Spec) -> Iterator[Problem]:
 
 # Of a load balancer itself: SSH, the API, registration and haproxy's own page.
 TAKEN_PORTS = ("22", "8404", str(RKE2.api_port), str(RKE2.register_port))
+# Of a server besides: etcd and the kubelet.
+NODE_PORTS = ("2379", "2380", "10250")
 
 
 def _published(spec: Spec) -> Iterator[Problem]:
     ports, path = spec["loadbalancer"]["publish"], "slipway_loadbalancer.publish"
-    if ports and spec["endpoint"]["mode"] != "loadbalancer":
-        words = "there are no load balancers that could lead the ports anywhere"
-        yield problem(path, words, "set slipway_endpoint.mode: loadbalancer, or have your own load balancer do it")
-    for port in ports:
-        if port in TAKEN_PORTS or port == str(spec["ssh"]["port"]):
+    mode = spec["endpoint"]["mode"]
+    for key in ("publish", "frontends"):
+        if spec["loadbalancer"][key] and mode not in HOLDERS:
+            words = "no host holds a virtual address whose ports could lead anywhere"
+            fix = "set slipway_endpoint.mode: loadbalancer or servers, or have your own load balancer do it"
+            yield problem(f"slipway_loadbalancer.{key}", words, fix)
+    for port, target in ports.items():
+        if port in (*TAKEN_PORTS, str(spec["ssh"]["port"]), *(NODE_PORTS if mode == "servers" else ())):
             yield problem(f"{path}.{port}", "load balancers need this port themselves", "choose another one")
+        elif mode == "servers" and spec["loadbalancer"]["publish_clients"] and port == str(target):
+            words = "a server's own ingress controller takes this port before haproxy can tell it of the client"
+            yield problem(f"{path}.{port}", words, "let the controller listen on another one, such as 8443 for 443")
 
 
 def endpoint_errors(spec: Spec) -> Iterator[Problem]:
@@ -177,31 +187,32 @@ def endpoint_errors(spec: Spec) -> Iterator[Problem]:
     mode, vip = spec["endpoint"]["mode"], spec["endpoint"]["vip"]
     servers, balancers = count_machines(spec, "server"), count_machines(spec, "loadbalancer")
     path, vip_path = "slipway_endpoint.mode", "slipway_endpoint.vip"
-    if mode != "loadbalancer" and balancers:
+    # Load balancers go on while the address moves to the servers, until delete_host takes them out.
+    if mode not in HOLDERS and balancers:
         words = f"mode {mode} leaves the {balancers} load balancer(s) without work"
         yield problem(path, words, "set mode: loadbalancer, or remove the class with role loadbalancer")
     if mode == "none":
         if servers > 1:
             words = f"mode none has no address that outlives a server, and there are {servers} servers"
             fix = (
-                "set mode: loadbalancer with a vip and a class of load balancers, mode: external with the vip or dns of"
-                " a load balancer of your own, or declare one server"
+                "set slipway_endpoint: {vip: ADDRESS} with a free address of their network, mode: external with the"
+                " vip or dns of a load balancer of your own, or declare one server"
             )
             yield problem(path, words, fix)
         if vip:
-            yield problem(vip_path, "mode none has no virtual address", "remove vip, or set mode: loadbalancer")
+            yield problem(vip_path, "mode none has no virtual address", "remove vip, or mode")
         return
-    if mode == "loadbalancer":
+    if mode in HOLDERS:
         if not vip:
-            fix = "set a free address of slipway_network.cidr, or mode: none for a single server"
-            yield problem(vip_path, "mode loadbalancer needs a virtual address", fix)
-        if not balancers:
+            fix = "set a free address of the machines' network, or mode: none for a single server"
+            yield problem(vip_path, f"mode {mode} needs a virtual address", fix)
+        if mode == "loadbalancer" and not balancers:
             fix = (
-                "add a class with role: loadbalancer and count: 2 to slipway_classes, set mode: external for a load"
-                " balancer of your own, or mode: none for one server"
+                "add a class with role: loadbalancer and count: 2 to slipway_classes, set mode: servers to do without,"
+                " or mode: external for a load balancer of your own"
             )
             yield problem(path, "mode loadbalancer without load balancers", fix)
-        if vip:
+        if vip and not all(in_inventory(each) for each in spec["classes"].values() if each["role"] == HOLDERS[mode]):
             yield from inside(vip_path, vip, spec, "the virtual address")
     elif not vip and not spec["endpoint"]["dns"]:
         yield problem(vip_path, "mode external needs an address", "set vip or dns to that of your load balancer")

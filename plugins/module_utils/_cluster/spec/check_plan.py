@@ -8,7 +8,7 @@ from typing import Any
 
 from ..._common.formats import CHECKS, normalize_mac, parse_address, parse_network
 from ..._common.values import Problem, SpecError, choose_from, plain, problem
-from .declared import is_in, network_of
+from .declared import in_inventory, is_in, network_of
 from .normal import Spec, normalise
 from .placement import REQUIRED, sharing_words
 from .plan import clashes, group_of, placement_of, plan_machines
@@ -27,7 +27,8 @@ def machine_errors(spec: Spec, given: Mapping) -> Iterator[Problem]:
     """Clashes between machines, found on the machines that the specification stands for."""
     yield from _same_macs(given)
     cluster = spec["cluster"]
-    if not cluster or CHECKS["cluster"](cluster) or parse_network(spec["network"]["cidr"]) is None:
+    has_network = parse_network(spec["network"]["cidr"]) or all(map(in_inventory, spec["classes"].values()))
+    if not cluster or CHECKS["cluster"](cluster) or not has_network:
         return
     try:
         machines = plan_machines(spec)
@@ -92,18 +93,18 @@ def _misplaced(machine: Mapping[str, Any], spec: Spec, path: str) -> Iterator[Pr
     """What is wrong with a machine's address or class."""
     name, address, class_name = machine["name"], machine["address"], machine["class"]
     each = spec["classes"].get(class_name) or {}
-    network = parse_network(network_of(spec, each)["cidr"])
+    network = parse_network(None if in_inventory(machine) else network_of(spec, each)["cidr"])
     if machine["exists"] and address and network and not is_in(address, network):
         words = f"{name} has {address}, outside of {network}, and machines keep their addresses"
         own = f"slipway_classes.{class_name}.network.cidr" if each and each["network"]["cidr"] else ""
         yield problem(own or "slipway_network.cidr", words, "put the old network back; a new one takes a new cluster")
-    vip = spec["endpoint"]["vip"] if spec["endpoint"]["mode"] == "loadbalancer" else None
+    vip = spec["endpoint"]["vip"] if spec["endpoint"]["mode"] != "external" else None
     if vip and address and parse_address(address) == parse_address(vip):
         yield problem("slipway_endpoint.vip", f"{vip} is also the address of {name}", "change it")
     if class_name not in spec["classes"]:
         words = f"{name} carries the tag class.{class_name}, and there is no such class"
         yield problem(f"slipway_classes.{class_name}", words, "put the class back, or delete the host first")
-    elif not machine["exists"] and not address:
+    elif not machine["exists"] and not address and not in_inventory(machine):
         words = f"{name} would have no address in {spec['network']['cidr']}"
         yield problem(f"{path}.ip_offset", words, "take a larger network, or set its address")
 

@@ -12,6 +12,7 @@ from typing import Any
 
 from ..._common.formats import Network, parse_address
 from .normal import Spec
+from .schema import FROM_INVENTORY
 
 
 def machine_name(cluster: str, class_name: str, index: int) -> str:
@@ -27,6 +28,18 @@ def split_name(name: str, cluster: str, classes: Iterable[str]) -> tuple[str, in
 def trailing_number(name: str) -> int:
     match = re.search(r"\d+$", name)
     return max(int(match[0]), 1) if match else 1
+
+
+def in_inventory(host: Mapping[str, Any]) -> bool:
+    """Whether a host, or a class, stands for machines that the inventory lists: they exist, and nobody makes them."""
+    return host.get("boot") == FROM_INVENTORY
+
+
+def machine_networks(spec: Spec) -> list[str]:
+    """All networks that nodes have their addresses in."""
+    own = [each["network"]["cidr"] for each in spec["classes"].values()]
+    read = sorted(host["cidr"] for host in spec["hosts"].values() if host.get("cidr"))
+    return list(dict.fromkeys(filter(None, [spec["network"]["cidr"], *own, *read])))
 
 
 def class_of(spec: Spec, name: str, host: Mapping) -> str:

@@ -11,9 +11,9 @@ from copy import deepcopy
 from typing import Any
 
 from ..._common import os_images as presets
-from ..._common.formats import normalize_mac
+from ..._common.formats import normalize_mac, parse_network
 from ..._common.values import as_bool, as_int, plain
-from .schema import KURED_CHART_URL, VARIABLES, Field, short
+from .schema import FROM_INVENTORY, INVENTORY, KURED_CHART_URL, OWN_KEYS, VARIABLES, Field, short
 
 Spec = Mapping[str, Any]
 
@@ -76,7 +76,7 @@ def public(variables: Any, upstream: bool = False) -> Spec:
 
     With a mirror its URLs lead there; upstream=True leaves the mirror out, as whoever fills it needs it.
     """
-    spec = {name: value for name, value in normalise(variables).items() if name != "proxmox_api"}
+    spec = {name: value for name, value in normalise(variables).items() if name not in ("proxmox_api", "power")}
     mirror = spec["mirror"]
     if upstream:
         spec["mirror"] = None
@@ -96,4 +96,23 @@ def normalise(variables: Any) -> Spec:
     given = plain(variables) if isinstance(variables, Mapping) else {}
     if "cluster" in given and "classes" in given and not any(str(name).startswith("slipway_") for name in given):
         return given
-    return {short(name): _fill(field, given.get(name)) for name, field in VARIABLES.items()}
+    spec = {short(name): _fill(field, given.get(name)) for name, field in VARIABLES.items()}
+    for name, machine in (given.get(INVENTORY) or {}).items():
+        _add_machine(spec, name, machine)
+    endpoint = spec["endpoint"]
+    if not endpoint["mode"]:
+        has_balancers = any(each["role"] == "loadbalancer" for each in spec["classes"].values())
+        endpoint["mode"] = "loadbalancer" if has_balancers else "servers" if endpoint["vip"] else "none"
+    return spec
+
+
+def _add_machine(spec: dict[str, Any], name: str, machine: Mapping[str, Any]) -> None:
+    """A machine of the inventory is a host with a name of its own, of a class that no user's can be called like."""
+    kind, class_name = {"boot": FROM_INVENTORY, "image": None}, f"inventory_{machine['role']}"
+    class_field, host_field = (VARIABLES[each].values or Field("dict") for each in ("slipway_classes", "slipway_hosts"))
+    spec["classes"][class_name] = {**_fill(class_field, {"role": machine["role"]}), **kind}
+    host = _fill(host_field, {key: machine.get(key) for key in (*OWN_KEYS, "address6")})
+    network = parse_network(f"{host['address']}/{machine.get('prefix')}")
+    cidr = str(network) if network else None
+    spec["hosts"][name] = {**host, **kind, "class": class_name, "cidr": cidr, "way_out": machine.get("way_out", True)}
+    spec["network"]["cidr"] = spec["network"]["cidr"] or cidr

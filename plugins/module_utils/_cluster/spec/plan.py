@@ -15,7 +15,7 @@ from typing import Any
 from ..._common.formats import parse_address, parse_network
 from ..._common.tags import NETBOOT
 from ..._common.values import SpecError, as_bool, as_int, grouped, natural_key, natural_sort, plain
-from .declared import address_in, machine_name, network_of, split_name, trailing_number
+from .declared import address_in, in_inventory, machine_name, network_of, split_name, trailing_number
 from .images import image_of
 from .normal import Spec, normalise
 from .placement import KEPT_APART, TOGETHER, Present, Wish, assign, free_memory
@@ -99,7 +99,7 @@ class Planner:
                 return  # spec_errors names the one, facts_notes the other
             member = self.members[name] = Member(name, class_name)
         member.host = host
-        member.declared_by = f"slipway_hosts.{name}"
+        member.declared_by = "the inventory" if in_inventory(host) else f"slipway_hosts.{name}"
         if host.get("index"):
             member.index = host["index"]
         elif pattern and pattern[0] == member.class_name:
@@ -196,7 +196,7 @@ class Planner:
     def _boot(self, member: Member) -> str:
         """One that exists is what it is, also when it is declared otherwise or no longer."""
         existing = member.existing
-        if not existing:
+        if not existing or in_inventory(existing):
             return self._pick(member, "boot", "image")
         return "pxe" if existing.get("metal") or NETBOOT in (existing.get("tags") or ()) else "image"
 
@@ -204,7 +204,7 @@ class Planner:
         """Whether it is no VM on Proxmox VE."""
         if member.existing:
             return bool(member.existing.get("metal"))
-        return self._boot(member) == "pxe" and is_metal(member.host)
+        return in_inventory(member.host) or (self._boot(member) == "pxe" and is_metal(member.host))
 
     def _seats(self, pve_nodes: Mapping[str, Any] | None) -> dict[str, str]:
         free, default = free_memory(pve_nodes), self.spec["proxmox"]["nodes"]
@@ -225,7 +225,7 @@ class Planner:
     def _machine(self, member: Member, seat: str | None) -> Machine:
         spec, each = self.spec, self._class(member)
         network = network_of(spec, each)
-        subnet = parse_network(network["cidr"])
+        subnet = parse_network(member.host.get("cidr") or network["cidr"])
         existing, host = member.existing, member.host
         boot = self._boot(member)
         image = self._pick(member, "image") if boot == "image" else None

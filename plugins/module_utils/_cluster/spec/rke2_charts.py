@@ -10,6 +10,7 @@ from typing import Any
 
 from ..._common.formats import parse_network
 from ..._common.values import Problem, choose_from, problem
+from .declared import machine_networks
 from .normal import Spec
 from .rke2_config import offered, release_of
 from .rke2_settings import Settings, settings
@@ -65,13 +66,13 @@ def chart_values(spec: Spec) -> dict[str, Any]:
     owners = [*spec["classes"].values(), *spec["hosts"].values()]
     cards = [card for each in owners for card in each["nics"] or []]
     elsewhere = any(card["gateway"] or card["dhcp"] and not spec["network"]["gateway"] for card in cards)
+    elsewhere = elsewhere or not all(host.get("way_out", True) for host in spec["hosts"].values())
     said = (charts.get(name) or {}).get("flannel") or {}
     if not elsewhere or "canal" not in (settings(spec, "server").texts("cni") or ["canal"]):
         return charts
     if said.get("iface") or said.get("regexIface") or configured_elsewhere(spec, name):
         return charts
-    texts = {spec["network"]["cidr"], *(each["network"]["cidr"] for each in spec["classes"].values())}
-    networks = [network for network in map(parse_network, sorted(filter(None, texts))) if network]
+    networks = [network for network in map(parse_network, sorted(machine_networks(spec))) if network]
     if any(network.version == 6 for network in networks):
         return charts
     flannel = {**said, "regexIface": f"^({'|'.join(map(_pattern, networks))})"}

@@ -10,7 +10,7 @@ from ..._common import os_images as presets
 from ..._common.distribution import RKE2
 from ..._common.values import Problem, problem
 from .check_network import dual_stack, inner_networks
-from .declared import classes_and_hosts, wanted_role
+from .declared import classes_and_hosts, in_inventory, machine_networks, wanted_role
 from .normal import Spec
 from .rke2_settings import Setting, Settings, all_settings, settings
 
@@ -32,9 +32,9 @@ def registries(spec: Spec) -> dict[str, Any]:
 def no_proxy(spec: Spec) -> list[str]:
     """Everything of the cluster, which a proxy could not reach or should not see."""
     network, endpoint = spec["network"], spec["endpoint"]
-    cards = [each["network"] for each in spec["classes"].values()]
-    cards += [card for _path, each, _class in classes_and_hosts(spec) for card in each["nics"] or []]
-    found = ["localhost", "127.0.0.0/8", "::1", network["cidr"], network["cidr6"], *(card["cidr"] for card in cards)]
+    cards = [card for _path, each, _class in classes_and_hosts(spec) for card in each["nics"] or []]
+    found = ["localhost", "127.0.0.0/8", "::1", network["cidr"], network["cidr6"], *machine_networks(spec)]
+    found += [card["cidr"] for card in cards]
     found += [text for texts in inner_networks(spec).values() for text in texts]
     found += [".svc", *(f".{name}" for name in settings(spec, "server").texts("cluster-domain") or ["cluster.local"])]
     found += [f".{spec['domain']}" if spec["domain"] else None, endpoint["vip"], endpoint["dns"]]
@@ -121,7 +121,8 @@ def _may_have_files(spec: Spec) -> bool:
     for _path, each, _class in classes_and_hosts(spec):
         image = spec["images"].get(each["image"] or "") or {}
         own = any(image.get(key) for key in ("url", "volume", "user_data"))
-        if each["boot"] == "pxe" or own or (each["image"] and not image and each["image"] not in presets.PRESETS):
+        own = own or each["boot"] == "pxe" or in_inventory(each)
+        if own or (each["image"] and not image and each["image"] not in presets.PRESETS):
             return True
     return False
 

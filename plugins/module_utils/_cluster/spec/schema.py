@@ -18,6 +18,12 @@ KURED_CHART_URL = "https://github.com/kubereboot/charts/releases/download/kured-
 # Names below slipway_ that are not the user's: playbooks set them, or hosts carry them.
 INTERNAL = frozenset(("slipway_machine", "slipway_machines", "slipway_provisioned"))
 INTERNAL_PREFIX = "slipway__"
+# The machines of the inventory by name, as a run hands them to the specification; and their kind of boot.
+INVENTORY, FROM_INVENTORY = "slipway__inventory", "inventory"
+# Keys of a host that such a machine sets in variables of its own, as slipway_KEY.
+OWN_KEYS = ("address", "labels", "taints", "rke2_config", "power")
+# Only machines that are declared need these.
+FOR_DECLARED = ("slipway_classes", "slipway_network", "slipway_ssh", "slipway_proxmox")
 
 
 @dataclass(frozen=True)
@@ -357,7 +363,7 @@ VARIABLES: dict[str, Field] = {
     ),
     "slipway_domain": _str("Domain of the machines, their DNS search domain.", "domain", example="k8s.example.com"),
     "slipway_network": _dict(
-        "The network of all machines.",
+        "The network of all machines. Machines of the inventory need none: theirs is read from them.",
         required=True,
         cidr=_str("The network.", "cidr", required=True, example="192.0.2.0/24"),
         gateway=_str("Default gateway.", "address", example="192.0.2.1"),
@@ -375,16 +381,16 @@ VARIABLES: dict[str, Field] = {
     "slipway_endpoint": _dict(
         "Where the Kubernetes API is reached.",
         mode=_str(
-            "`loadbalancer`: a virtual address on the load balancers. `external`: an address that a load balancer"
-            " of your own looks after. `none`: one server, reached directly.",
-            choices=("loadbalancer", "external", "none"),
-            default="loadbalancer",
+            "`loadbalancer`: a virtual address on the load balancers. `servers`: on the servers themselves."
+            " `external`: an address that a load balancer of your own looks after. `none`: one server, no address.",
+            choices=("loadbalancer", "servers", "external", "none"),
+            default_text="`loadbalancer` with load balancers, else `servers` with a `vip`, else `none`",
             example="loadbalancer",
         ),
         vip=_str(
             "The virtual address, or that of your own load balancer; nothing else may use it.",
             "address",
-            default_text="none; needed with `mode: loadbalancer`, and with `external` unless there is `dns`",
+            default_text="none; `mode: external` does with `dns` instead",
             example="192.0.2.10",
         ),
         dns=_str(
@@ -393,7 +399,13 @@ VARIABLES: dict[str, Field] = {
         tls_sans=_list("More names and addresses for the API's certificate.", example=["kube.example.com"]),
     ),
     "slipway_classes": _map(
-        "Classes of machines.", _CLASS, required=True, key_format="class", key_word="class", part="Machines"
+        "Classes of machines. Without them, in a cluster of machines of the inventory, `slipway_network`,"
+        " `slipway_ssh` and `slipway_proxmox` are not needed either.",
+        _CLASS,
+        required=True,
+        key_format="class",
+        key_word="class",
+        part="Machines",
     ),
     "slipway_hosts": _map(
         "Single hosts: what differs from the class, or hosts with names of their own. All belong to the cluster.",
@@ -457,7 +469,8 @@ VARIABLES: dict[str, Field] = {
             example="~/.ssh/id_ed25519",
         ),
         host_key_source=_str(
-            "`agent`: host keys are learnt through the guest agent. `accept_new`: trusted at first sight.",
+            "`agent`: host keys are learnt through the guest agent; those of machines of the inventory are in your"
+            " `known_hosts`. `accept_new`: trusted at first sight.",
             choices=("agent", "accept_new"),
             default="agent",
             example="agent",
@@ -510,6 +523,23 @@ VARIABLES: dict[str, Field] = {
             default_text="`url`",
             example="http://apt-cache.example.com:3142",
         ),
+    ),
+    "slipway_address": _str(
+        "The address that the cluster uses. This and the next four are variables of a host or group in `rke2_server`,"
+        " `rke2_agent` or `loadbalancer`.",
+        "address",
+        default_text="the one in `slipway_network.cidr`, else near the `vip`, else `ansible_host`, else of the way out",
+        example="192.0.2.21",
+        part="Machines of the inventory",
+    ),
+    "slipway_labels": replace(_HARDWARE["labels"], help="Node labels."),
+    "slipway_taints": replace(_HARDWARE["taints"], help="Node taints; `site` keeps them as declared."),
+    "slipway_rke2_config": _HARDWARE["rke2_config"],
+    "slipway_power": _map(
+        "Its power switch, with the keys of `power` in `slipway_hosts`; for `repair` and `delete_host` when it hangs.",
+        example={"driver": "ipmi", "address": "mini1-bmc.example.com", "user": "operator", "password": "..."},
+        key_word="key",
+        secret=True,
     ),
     "slipway_proxmox": _dict(
         "Where machines are built.",
@@ -616,7 +646,7 @@ VARIABLES: dict[str, Field] = {
         channel_url=_str("Where channels are resolved.", "url", default="https://update.rke2.io/v1-release/channels"),
     ),
     "slipway_loadbalancer": _dict(
-        "The pair of load balancers.",
+        "The holders of the virtual address: load balancers, or the servers.",
         profile=_str(
             "How fast the virtual address moves: `lan` in under a second; `relaxed` where guests get paused.",
             choices=("lan", "relaxed"),
@@ -641,6 +671,10 @@ VARIABLES: dict[str, Field] = {
             "Tell the ingress controller the clients' addresses by the PROXY protocol. It has to expect that, or"
             " nothing answers.",
             default=False,
+        ),
+        frontends=_str(
+            "Sections of your own for `haproxy.cfg`, as text. haproxy checks them before they are used.",
+            example="{{ lookup('file', 'frontends.cfg') }}",
         ),
     ),
     "slipway_kured": _dict(
@@ -782,7 +816,7 @@ VARIABLES: dict[str, Field] = {
     "slipway_target_hosts": _list(
         "The hosts that a verb with `_host` in its name is about. `repair`: only these, at once, quarantined or not. "
         "`preflight`: show all options that their roles get.",
-        format="label",
+        format="domain",
         example=["prod-agent3"],
     ),
     "slipway_class": _str(

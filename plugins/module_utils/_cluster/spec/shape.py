@@ -3,13 +3,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from typing import Any
 
 from ..._common.formats import CHECKS
 from ..._common.values import Problem, choose_from, nearest, problem
 from .normal import coerce
-from .schema import INTERNAL, INTERNAL_PREFIX, VARIABLES, Field, short
+from .schema import FOR_DECLARED, INTERNAL, INTERNAL_PREFIX, INVENTORY, OWN_KEYS, POWER, VARIABLES, Field, short
 
 _TYPE_WORDS = {
     "str": ("a text", "write one text"),
@@ -22,14 +23,30 @@ _TYPE_WORDS = {
 
 
 def shape_errors(given: Mapping[str, Any]) -> Iterator[Problem]:
-    for name in given:
+    yield from _unknown(given)
+    machines = given.get(INVENTORY) or {}
+    is_declared = not machines or given.get("slipway_classes")
+    for name, field in VARIABLES.items():
+        needless = name in FOR_DECLARED and not is_declared
+        yield from field_errors(_optional(field) if needless else field, given.get(name), name)
+    for name, machine in machines.items():
+        yield from _unknown(machine.get("variables", ()), f"{name}: ")
+        for key in OWN_KEYS:
+            field = Field("dict", options=POWER) if key == "power" else VARIABLES[f"slipway_{key}"]
+            yield from field_errors(field, machine.get(key), f"slipway_hosts.{name}.{key}")
+
+
+def _optional(field: Field) -> Field:
+    return replace(field, required=False, options={name: _optional(each) for name, each in field.options.items()})
+
+
+def _unknown(names: Iterable[str], owner: str = "") -> Iterator[Problem]:
+    for name in names:
         if name in VARIABLES or name in INTERNAL or name.startswith(INTERNAL_PREFIX) or not name.startswith("slipway_"):
             continue
         guess = nearest(short(name), map(short, VARIABLES))
         fix = "docs/spec.md lists all variables; choose another prefix for your own"
-        yield problem(name, "there is no such variable", f"did you mean slipway_{guess}?" if guess else fix)
-    for name, field in VARIABLES.items():
-        yield from field_errors(field, given.get(name), name)
+        yield problem(owner + name, "there is no such variable", f"did you mean slipway_{guess}?" if guess else fix)
 
 
 def field_errors(field: Field, value: Any, path: str) -> Iterator[Problem]:

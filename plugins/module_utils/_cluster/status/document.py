@@ -10,6 +10,7 @@ from ..._common.formats import minutes, parse_moment, seconds
 from ..._common.tags import tag_value
 from ..._common.values import SpecError, natural_sort
 from ..._node.reboot_lock import ANNOTATION, entries_of, has_expired
+from ..hosts import holds_vip
 from ..spec.schema import DAYS
 from ..spec.windows import reboot_windows
 from ..verbs.convergence import wanted_version
@@ -82,7 +83,7 @@ def _etcd(looks: Looks) -> dict[str, Any] | None:
 
 
 def _endpoint(looks: Looks, machines: list[Row]) -> dict[str, Any]:
-    balancers = [row for row in machines if row["role"] == "loadbalancer"]
+    balancers = [row for row in machines if holds_vip(row, looks["spec"], looks["record"].get("record") or {})]
     said = looks["spec"]["endpoint"]
     return {
         "url": looks["url"],

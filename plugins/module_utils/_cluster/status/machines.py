@@ -25,6 +25,12 @@ def by_name(items: Iterable[Mapping[str, Any]] | None) -> dict[str, Mapping[str,
     return {str(item["name"]): item for item in items or () if item.get("name")}
 
 
+def units_of(machine: Mapping[str, Any], looks: Looks) -> tuple[str, ...]:
+    """The services that have to run on a host."""
+    holds = machine["role"] == "server" and looks["spec"]["endpoint"]["mode"] == "servers"
+    return (*SERVICES.get(machine["role"], ()), *(("keepalived",) if holds else ()))
+
+
 def rows(looks: Looks) -> list[Row]:
     """One row a machine in the plan's order, then nodes of the cluster that no machine stands for."""
     nodes = by_name(looks["members"].get("nodes"))
@@ -60,7 +66,7 @@ def _row(machine: Mapping[str, Any], looks: Looks, nodes: Mapping[str, Any]) -> 
         "unreached": str(silence).replace(SSH, "").strip() if seen and "rke2" not in seen else "",
         "node": _node(node) if node else None,
         "version": (node or {}).get("version") or (seen.get("rke2") or {}).get("version") or "",
-        "services": {unit: services[unit]["active"] for unit in SERVICES.get(machine["role"], ()) if unit in services},
+        "services": {unit: services[unit]["active"] for unit in units_of(machine, looks) if unit in services},
         "holds_vip": bool(seen.get("holds_vip")),
         "reboot": {
             "wanted": bool((seen.get("reboot") or {}).get("wanted")),

@@ -91,10 +91,17 @@ def _endpoint(document: Document) -> Iterator[Problem]:
     address = endpoint["address"]
     if not address or not any(row["exists"] and row["state"] == "joined" for row in document["machines"]):
         return
+    holders = [row["role"] for row in document["machines"] if "keepalived" in row["services"]]
     logs = "journalctl -u keepalived -u haproxy on the load balancers"
+    if "server" in holders:
+        logs = "journalctl -u keepalived -u slipway-watch-api on the servers"
     if len(endpoint["holders"]) > 1:
         yield problem("trouble", "end point", f"{address} is held by {', '.join(endpoint['holders'])} at once", logs)
-    elif not endpoint["answers"] and not any(row["role"] == "loadbalancer" for row in document["machines"]):
+    elif (
+        not endpoint["answers"]
+        and not holders
+        and not any(row["role"] == "loadbalancer" for row in document["machines"])
+    ):
         fix = "see that your load balancer passes TCP 6443 and 9345 on to each server"
         yield problem("trouble", "end point", f"{address} is silent", fix)
     elif not endpoint["answers"]:
@@ -136,7 +143,8 @@ def _machine(row: Mapping[str, Any]) -> tuple[str, str] | None:
     if row["power"] == "unknown":
         return f"PVE node {row['pve_node']} does not tell how it is", f"see whether {row['pve_node']} is up"
     if row["reached"] is False:
-        return f"can't be reached over SSH: {row['unreached']}", "look at its console in Proxmox VE"
+        where = " in Proxmox VE" if row["pve_node"] else ", or let repair try its power switch"
+        return f"can't be reached over SSH: {row['unreached']}", f"look at its console{where}"
     failed = [f"{unit} is {state}" for unit, state in row["services"].items() if state not in UP]
     if failed and row["state"] == "joined":
         return ", ".join(failed), f"journalctl -u {failed[0].split()[0]}"

@@ -85,6 +85,8 @@ def member(row: Mapping[str, Any]) -> str:
             words.append("votes")
         if node["unschedulable"]:
             words.append("cordoned")
+        if row["holds_vip"]:
+            words.append("holds the address")
     elif row["role"] == "loadbalancer" and row["services"]:
         words.append("holds the address" if row["holds_vip"] else "stands by")
     if row["install"]:

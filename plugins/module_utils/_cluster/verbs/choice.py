@@ -9,7 +9,8 @@ from typing import Any
 
 from ..._common.tags import DECLARED
 from ..._common.values import natural_key, plain
-from ..hosts import limit_machines
+from ..hosts import holders, limit_machines
+from ..spec.declared import in_inventory
 from ..spec.normal import Spec, normalise
 from .members import delete_errors, join_errors, joining
 
@@ -46,6 +47,22 @@ def no_hosts(hosts: Hosts, existing: Hosts, spec: Spec) -> Choice:
     return Choice()
 
 
+def inventory_refusal(verb: str, spec: Spec) -> str:
+    """Verbs that make machines have nothing to do for those of the inventory; this says what to do instead."""
+    named = [name for name in spec["target_hosts"] if in_inventory(spec["hosts"].get(name, {}))]
+    if verb not in ("add_host", "reinstall_host") or not spec["classes"]:
+        return ""
+    if not named and not all(map(in_inventory, spec["classes"].values())):
+        return ""
+    join = f"run site, or join_host -e slipway_target_hosts={','.join(named) or 'NAME'}"
+    if verb == "add_host":
+        return (
+            "add_host makes machines, and those of the inventory exist already. Put the machine into the group"
+            f" rke2_agent, rke2_server or loadbalancer; then {join}."
+        )
+    return f"Nobody installs a machine of the inventory but you. Take it out with delete_host, install it; then {join}."
+
+
 def request_refusal(verb: str, spec: Spec) -> str:
     """Why a request can't be meant, whatever the cluster is like: hosts or a confirmation are missing."""
     names, cluster = spec["target_hosts"], spec["cluster"]
@@ -53,7 +70,8 @@ def request_refusal(verb: str, spec: Spec) -> str:
     if verb == "delete_host" and not names:
         return "slipway_target_hosts is not given. Set it to the hosts to delete."
     if verb == "delete_host" and sorted(spec["confirm"]) != sorted(names):
-        return f"Deleting {listed} destroys disks. Say so with -e slipway_confirm={listed}."
+        lost = "the data of RKE2" if all(in_inventory(spec["hosts"].get(name, {})) for name in names) else "disks"
+        return f"Deleting {listed} destroys {lost}. Say so with -e slipway_confirm={listed}."
     if verb == "reinstall_host" and len(names) != 1:
         return "slipway_target_hosts is not given. Set it to the one host to install again."
     if verb == "reinstall_host" and spec["confirm"] != names:
@@ -230,11 +248,11 @@ def destroyed_hosts(hosts: Hosts, existing: Hosts, spec: Spec) -> Choice:
     return Choice([vm["name"] for vm in existing if vm["role"] != "record"], protection_refusal(existing, names))
 
 
-def load_balancers(hosts: Hosts, existing: Hosts, spec: Spec) -> Choice:
-    balancers = [host["name"] for host in hosts if host["role"] == "loadbalancer"]
-    if len(balancers) > 1:
-        return Choice(balancers)
+def vip_holders(hosts: Hosts, existing: Hosts, spec: Spec) -> Choice:
+    names = [each["name"] for each in holders(hosts, spec, {})]
+    if len(names) > 1:
+        return Choice(names)
     return Choice(
-        refusal=f"{spec['cluster']} has {len(balancers)} load balancers, and a virtual address can only move between"
-        " two of them. See slipway_endpoint and the count of their class."
+        refusal=f"{spec['cluster']} has {len(names)} load balancers or servers that hold its virtual address, which can"
+        " only move between two of them. See slipway_endpoint and the count of their class."
     )

@@ -6,11 +6,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ..._common.distribution import RKE2
 from ..._common.formats import parse_address
 from ..._common.values import errors_text, natural_sort
 from ..._node.host import release
 from ..._node.reboot_lock import OWNER
-from ..hosts import certificate_names
+from ..hosts import ON_SERVERS, certificate_names, endpoint, peers
+from ..spec.check_network import HOLDERS
 from ..spec.check_nodes import node_errors, node_notes
 from ..spec.mirror import node_images
 from ..spec.normal import Spec
@@ -51,6 +53,7 @@ def convergence_plan(
         ),
         "notes": [
             *node_notes(preflight, machines, spec),
+            *_forwarding(state, spec, nodes),
             *(f"{name}: {renewal_reason(installs.get(name, {}), spec)}" for name in renewed),
         ],
         "install_version": version,
@@ -58,13 +61,42 @@ def convergence_plan(
         if other
         else "",
         "kubectl_host": kubectl_host,
-        "told": _told(state, members, renewed, _installed(installs, version, spec)),
+        "told": _with_holders(_told(state, members, renewed, _installed(installs, version, spec)), state, spec),
         "values": {
             "rke2_version": wanted,
             "rke2_channel": spec["rke2"]["channel"] or "",
             "vrrp_router_id": router_id(spec, state["record"]),
+            **({ON_SERVERS: True} if spec["endpoint"]["mode"] == "servers" else {}),
         },
     }
+
+
+def _forwarding(state: Mapping[str, Any], spec: Spec, nodes: Sequence[Mapping[str, Any]]) -> list[str]:
+    """What somebody else's load balancer has to do, said while there is a server that it can't know yet."""
+    servers = peers(state["hosts"], "server")
+    if spec["endpoint"]["mode"] != "external" or {each["name"] for each in servers} <= {each["name"] for each in nodes}:
+        return []
+    addresses = ", ".join(each["address"] for each in servers)
+    return [
+        f"Your load balancer at {endpoint(spec)} has to pass TCP on to {addresses}, without ending TLS:",
+        f"  port {RKE2.api_port}: healthy while HTTPS GET /readyz answers 200 or 401",
+        f"  port {RKE2.register_port}: healthy while HTTPS GET /ping answers 200, and port {RKE2.api_port} is healthy",
+        "Both are tried once a server is up.",
+    ]
+
+
+def _with_holders(told: dict[str, Any], state: Mapping[str, Any], spec: Spec) -> dict[str, Any]:
+    """Servers that get the virtual address, or give it up. All go together, since each has to know the others."""
+    mode, hosts = spec["endpoint"]["mode"], [host for host in state["hosts"] if host["name"] in state["connected"]]
+    if not any(host["name"] in state["targets"] and host["role"] != "agent" for host in hosts):
+        return told
+    groups = ["slipway_new_holders"] if mode == "servers" else []
+    if mode != "servers" and state["record"].get(ON_SERVERS):
+        groups = ["slipway_retiring", *(["slipway_old_holders"] if mode == "loadbalancer" else [])]
+    for host in hosts if groups else ():
+        if host["role"] == "server" and (host["state"] == "joined" or host["name"] in state["targets"]):
+            told.setdefault(host["name"], told_host())["groups"] += groups
+    return told
 
 
 def renewal_reason(look: Mapping[str, Any], spec: Spec) -> str:
@@ -141,7 +173,7 @@ def wanted_version(state: Mapping[str, Any], spec: Spec) -> str:
 
 def router_id(spec: Spec, record: Mapping[str, Any]) -> int | None:
     """VRRP's router id: as declared, else the one that was chosen first, else the end of the virtual address."""
-    if spec["endpoint"]["mode"] != "loadbalancer":
+    if spec["endpoint"]["mode"] not in HOLDERS:
         return None
     address = parse_address(spec["endpoint"]["vip"] or "")
     derived = int(address) % 256 if address is not None else 0

@@ -8,7 +8,8 @@ from typing import Any
 
 from ..._common.formats import seconds
 from ..._common.values import plain
-from ..hosts import MEMBER_STATES, peers
+from ..hosts import MEMBER_STATES, holders, peers
+from ..spec.declared import in_inventory
 from ..spec.normal import normalise
 
 # In these states a host has a node in the cluster only if a server says so.
@@ -19,8 +20,6 @@ GROUPS = {
     "server": "slipway_leaving_servers",
     "loadbalancer": "slipway_leaving_balancers",
 }
-# Groups of load balancers that have to forget hosts, by the job of those.
-FORGET = {"server": "slipway_forget_servers", "loadbalancer": "slipway_forget_balancers"}
 
 
 def deletion_plan(
@@ -29,6 +28,7 @@ def deletion_plan(
     views: Mapping[str, Mapping],
     connected: Sequence[str],
     spec: Mapping,
+    record: Mapping | None = None,
 ) -> dict[str, Any]:
     """What happens when hosts are deleted.
 
@@ -48,7 +48,8 @@ def deletion_plan(
     wish, left = normalise(spec), [host for name, host in known.items() if name not in names]
     # These take the nodes of hosts that leave out of the cluster.
     removers = [each for each in peers(left, "server") if each["name"] in able]
-    reached = [host for name, host in known.items() if name in connected]
+    sharing = {each["name"]: each for each in holders(known.values(), wish, record or {})}
+    reached = [each for name, each in sharing.items() if name in connected]
     leaving = []
     for name in dict.fromkeys([*removal.get("order", []), *names]):
         role, host = roles.get(name, ""), known.get(name, {"name": name, "address": "", "exists": False})
@@ -57,17 +58,20 @@ def deletion_plan(
         if node and not node["ready"] and not (node["etcd"] and not node["etcd_error"]):
             # Its pods may go on beside those that replace them. Of a server whose etcd answers, the vote may be needed.
             groups.append("slipway_cut_off")
-        variables = _variables(host, role, peers(reached, "loadbalancer"), removers, wish)
-        variables["ansible_host"] = host["address"] or name
+        variables = _variables(host, role, removers, wish)
+        if name in sharing:
+            variables.update(loadbalancer_vip=wish["endpoint"]["vip"], loadbalancer_peers=reached)
+        if not in_inventory(host):
+            variables["ansible_host"] = host["address"] or name
         leaving.append({"name": name, "groups": groups, "variables": variables})
-    # Load balancers that stay forget servers, or other load balancers.
-    forget = [FORGET[role] for role in FORGET if role in roles.values()]
+    # The holders of the virtual address that stay forget servers, or other holders.
+    forget = ["slipway_forget_servers"] if "server" in roles.values() else []
+    forget += ["slipway_forget_balancers"] if set(sharing) & set(names) else []
     told: dict[str, list] = {
         "loadbalancer_backends": peers(left, "server"),
-        "loadbalancer_peers": peers(left, "loadbalancer"),
-        "loadbalancer_leaving": [
-            each["address"] for each in peers(known.values(), "loadbalancer") if each["name"] in names
-        ],
+        "loadbalancer_peers": [each for name, each in sharing.items() if name not in names],
+        "loadbalancer_leaving": [each["address"] for name, each in sharing.items() if name in names],
+        "loadbalancer_nodes": peers(left, "server") + peers(left, "agent"),
     }
     staying = [each["name"] for each in told["loadbalancer_peers"] if forget and each["name"] in connected]
     return {
@@ -109,11 +113,9 @@ def _refusal(roles: Mapping[str, str], removal: Mapping, answered: bool) -> str:
     )
 
 
-def _variables(host: Mapping, role: str, balancers: list, removers: list, spec: Mapping) -> dict[str, Any]:
+def _variables(host: Mapping, role: str, removers: list, spec: Mapping) -> dict[str, Any]:
     """What a host that leaves is told about the others, as the options of its role."""
-    if role == "loadbalancer":
-        return {"loadbalancer_vip": spec["endpoint"]["vip"], "loadbalancer_peers": balancers}
-    if not role:
+    if role not in ("server", "agent"):
         return {}
     options = {
         "peers" if role == "server" else "servers": removers,

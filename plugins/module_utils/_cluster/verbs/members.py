@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ..._common.values import natural_key, plain
-from ..spec.declared import count_machines, wanted_role
+from ..spec.declared import count_machines, in_inventory, wanted_role
 from ..spec.normal import normalise
 
 # etcd gets slower with each member, and its makers stop here.
@@ -44,6 +44,10 @@ def join_errors(
     errors = []
     for name in names:
         machine = known.get(name)
+        if machine is not None and in_inventory(machine) and not machine["exists"]:
+            if role not in (None, machine["role"]):
+                errors.append(f"{name} can't join as {role}: its group in the inventory says {machine['role']}.")
+            continue
         if machine is None or not machine["exists"]:
             errors.append(f"slipway_target_hosts: {name} is no machine of {normal['cluster']}. {spares}")
             continue
@@ -62,7 +66,9 @@ def join_errors(
 
 def _too_many(machines: Iterable[Mapping], names: Sequence[str], spec: Mapping, role: str | None) -> list[str]:
     roles = {
-        m["name"]: wanted_role(m, spec, role) if m["name"] in names else m["role"] for m in machines if m["exists"]
+        m["name"]: wanted_role(m, spec, role) if m["name"] in names else m["role"]
+        for m in machines
+        if m["exists"] or m["name"] in names
     }
     servers = sorted((name for name, each in roles.items() if each == "server"), key=natural_key)
     mode = spec["endpoint"]["mode"]
@@ -74,7 +80,7 @@ def _too_many(machines: Iterable[Mapping], names: Sequence[str], spec: Mapping, 
     if direct and len(servers) > 1 and set(servers) & set(names):
         return [
             f"{', '.join(servers)} would be {len(servers)} servers, and slipway_endpoint.mode is none: agents and users"
-            " would depend on one of them. Set up a virtual address and load balancers first."
+            " would depend on one of them. Set up a virtual address first."
         ]
     if len(servers) > MOST_SERVERS and set(servers) & set(names):
         return [f"{len(servers)} servers are too many for etcd, which takes {MOST_SERVERS}: join agents instead."]
@@ -90,7 +96,8 @@ def delete_errors(
     errors = []
     for role, what in (("server", "server"), ("loadbalancer", "load balancer")):
         there = [m["name"] for m in known.values() if m["role"] == role and m["exists"]]
-        if there and set(there) <= set(names):
+        is_needed = role == "server" or normal["endpoint"]["mode"] == "loadbalancer"
+        if is_needed and there and set(there) <= set(names):
             errors.append(
                 f"{' and '.join(there)} {'is' if len(there) == 1 else 'are'} all that the cluster has of {what}s;"
                 " without one it ends. Join another one first, or use destroy if the whole cluster shall go."
@@ -102,7 +109,7 @@ def _made_again(deleted: Sequence[Mapping], machines: Iterable[Mapping], spec: M
     """site converges, so what it would make again must be taken out of the variables first."""
     way_out = "or take it as a replacement with -e slipway_replace=true (it comes back empty on the next site)."
     members = [machine for machine in machines if machine["role"] != "spare"]
-    leaving = [machine for machine in deleted if machine["role"] != "spare"]
+    leaving = [machine for machine in deleted if machine["role"] != "spare" and not in_inventory(machine)]
     errors = []
     for machine in leaving:
         if machine["declared_by"] == f"slipway_hosts.{machine['name']}":

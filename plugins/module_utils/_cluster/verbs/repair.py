@@ -168,6 +168,8 @@ def repair_outcome(
                 f"It is in quarantine now. See its console; repair with slipway_target_hosts={name} tries again, and"
                 f" delete_host takes it out"
             )
+            if spec["replace"]:
+                way_out += ". Only VMs are replaced: take this one out, put another machine in its place, and run site"
         words = [reason, *(each.rstrip(".") for each in tried[name]), way_out]
         failed.append({"name": name, "action": "failed", "error": {"msg": ". ".join(words)}})
     reasons = {**(record.get("quarantine") or {}), **{name: reason for name, reason in barred.items() if reason}}

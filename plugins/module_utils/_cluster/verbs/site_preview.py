@@ -12,7 +12,7 @@ from typing import Any
 
 from ..._node.nodes import own_defaults
 from ..._proxmox.vm.changes import CLOUD_INIT_KEYS
-from ..status.machines import MEMBERS, SERVICES, Looks, by_name
+from ..status.machines import MEMBERS, SERVICES, Looks, by_name, units_of
 from .convergence import renewal_reason
 
 # What site does not touch.
@@ -93,7 +93,7 @@ def _member(machine: Mapping[str, Any], looks: Looks) -> Iterator[dict[str, str]
     if lacking_names(name, looks):
         yield step(name, "configure", renewal_reason(looks["seen"][name], looks["spec"]))
     services = (looks["seen"].get(name) or {}).get("services") or {}
-    for unit in SERVICES[machine["role"]]:
+    for unit in units_of(machine, looks):
         if unit in services and services[unit]["active"] in ("inactive", "failed"):
             yield step(name, "start", f"{unit} is {services[unit]['active']}")
     labels = node.get("labels") or {}

@@ -20,8 +20,9 @@ class Verb:
     creates: bool = False  # may begin a cluster; the others refuse a name that no machine and no record has
     builds: bool = False  # may make machines, so Proxmox VE has to have what they need
     installs: bool = False  # may install RKE2, so its release has to be there
+    takes: bool = False  # may make members of machines of the inventory, so these have to be fit for it
     works_offline: bool = False  # takes the hosts from slipway_inventory_file where that exists
-    asks_proxmox: bool = True
+    asks_proxmox: bool = True  # and looks at the machines of the inventory
     patient: bool = True  # ends when Proxmox VE or the boot server is silent; else that is a finding
     # The hosts that the request names, or a refusal; and those that the run connects to.
     choose: Callable[[choice.Hosts, choice.Hosts, Spec], choice.Choice] = choice.no_hosts
@@ -29,11 +30,11 @@ class Verb:
 
 
 VERBS = {
-    "site": Verb(creates=True, builds=True, installs=True, choose=choice.purged_hosts),
-    "provision": Verb(creates=True, builds=True),
+    "site": Verb(creates=True, builds=True, installs=True, takes=True, choose=choice.purged_hosts),
+    "provision": Verb(creates=True, builds=True, takes=True),
     "configure": Verb(creates=True, installs=True, works_offline=True),
     "add_host": Verb(creates=True, builds=True, choose=choice.added_hosts, scope=scope.new_hosts),
-    "join_host": Verb(installs=True, choose=choice.joining_hosts, scope=scope.joining_hosts),
+    "join_host": Verb(installs=True, takes=True, choose=choice.joining_hosts, scope=scope.joining_hosts),
     "delete_host": Verb(choose=choice.deleted_hosts, scope=scope.leaving_hosts),
     "reinstall_host": Verb(builds=True, choose=choice.reinstalled_host, scope=scope.reinstalled_host),
     "upgrade": Verb(installs=True),
@@ -43,14 +44,15 @@ VERBS = {
     "backup": Verb(scope=scope.servers),
     "restore": Verb(installs=True, scope=scope.restored_hosts),
     "destroy": Verb(choose=choice.destroyed_hosts),
-    "vip_drill": Verb(choose=choice.load_balancers, scope=scope.load_balancers),
+    "vip_drill": Verb(choose=choice.vip_holders, scope=scope.chosen_hosts),
     "verify": Verb(locks=False, works_offline=True),
-    "preflight": Verb(locks=False, creates=True, builds=True, installs=True, choose=choice.shown_hosts),
+    "preflight": Verb(locks=False, creates=True, builds=True, installs=True, takes=True, choose=choice.shown_hosts),
     "plan": Verb(
         locks=False,
         creates=True,
         builds=True,
         installs=True,
+        takes=True,
         choose=choice.purgeable_hosts,
         scope=scope.reachable_hosts,
     ),
