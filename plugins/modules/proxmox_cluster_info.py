@@ -39,12 +39,13 @@ nodes:
     - C(memory_guests) is what the guests on it may use together, without templates; C(memory_off) the same of guests
       that are switched off. Machines of a cluster of this collection count as C(memory_guests) also when they are off.
     - C(cpu_types) are those of Proxmox VE's own CPU types that its processors have.
+    - C(templates) are its VMs that O(templates) names, each with C(vmid), C(name), C(template) and C(config).
   returned: success
   type: dict
   sample:
     pve1: {online: true, cores: 64, memory: 274877906944, bridges: [vmbr0], storages: {local: {content: [images]}}}
 volumes:
-  description: Images to import and the disks asked for, each with the node that has it.
+  description: Images to import, each with the node that has it.
   returned: success
   type: list
   elements: dict
@@ -66,9 +67,7 @@ from ansible_collections.slipway.cluster.plugins.module_utils._proxmox.api.privi
 from ansible_collections.slipway.cluster.plugins.module_utils._proxmox.module import make_module, run
 
 OPTIONS = {
-    "volumes": items(
-        "Disks of templates, such as V(local-lvm:base-9000-disk-0), to list with all disks of these templates."
-    ),
+    "templates": items("Names or VMIDs of templates to describe in RV(nodes)."),
     "vmids": items("VMIDs to ask for one by one, since the user may not see their VMs.", "int"),
     "vmid_range": option(
         "Look for free VMIDs from V(start) on, until there are V(count) that are not in RV(used_vmids).",

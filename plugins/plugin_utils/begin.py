@@ -26,7 +26,7 @@ from ..module_utils._cluster.spec.plan import plan_machines
 from ..module_utils._cluster.verbs.choice import inventory_refusal, lacks_confirmation, request_refusal, requested_hosts
 from ..module_utils._cluster.verbs.table import VERBS, Verb
 from ..module_utils._common.errors import SlipwayError
-from ..module_utils._common.values import SpecError, as_bool, errors_text
+from ..module_utils._common.values import SpecError, as_bool, errors_text, names_in
 from ..module_utils._netboot.machines import entries_without_vm
 from ..module_utils._node.claim import FOLDER
 from ..module_utils._proxmox.api.privileges import needs_of
@@ -177,7 +177,7 @@ def _ask_proxmox(run: Run, plan: list[dict[str, Any]]) -> dict[str, Any]:
     numbers = {"start": spec["proxmox"]["vmid_start"], "count": len(new) + 1} if new else None
     return run.proxmox(
         "proxmox_cluster_info",
-        volumes=[each["volume"] for each in spec["images"].values() if each["volume"]],
+        templates=names_in(each["template"] for each in spec["images"].values()),
         vmids=[vmid for vmid in new if vmid],
         vmid_range=numbers,
         needs=needs_of(spec),

@@ -88,6 +88,12 @@ def natural_sort(names: Iterable[str]) -> list[str]:
     return sorted(names, key=natural_key)
 
 
+def names_in(values: Iterable[Any]) -> list[str]:
+    """Each name once, those in maps by PVE node too."""
+    names = (name for each in values for name in (each.values() if isinstance(each, Mapping) else [each]))
+    return list(dict.fromkeys(name for name in names if name))
+
+
 def grouped(pairs: Iterable[tuple[Any, Any]]) -> dict[Any, list]:
     """The second of each pair, listed by the first."""
     found: dict[Any, list] = {}

@@ -145,13 +145,13 @@ def test_the_needs_of_a_specification():
         },
         "slipway_images": {
             "own": {"volume": "nas:import/own.qcow2"},
-            "golden": {"volume": "tank:base-9000-disk-0"},
+            "golden": {"template": 9000},
         },
         "slipway_classes": {
             "server": {"role": "server", "storage": "slow", "nodes": ["pve3"]},
-            "agent": {"role": "agent", "bridge": "vmbr7", "nics": [{"bridge": "vmbr8"}, {"bridge": "vmbr1"}]},
+            "agent": {"role": "agent", "bridge": {"pve1": "vmbr7"}, "nics": [{"bridge": "vmbr8"}, {"bridge": "vmbr1"}]},
         },
-        "slipway_hosts": {"prod-agent9": {"class": "agent", "node": "pve4", "storage": "odd"}},
+        "slipway_hosts": {"prod-agent9": {"node": "pve4", "storage": {"pve4": "odd", "pve1": "tank"}}},
     }
     assert needs_of(normalise(spec)) == {
         "pool": "prod",

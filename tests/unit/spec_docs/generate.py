@@ -34,7 +34,7 @@ def words(field: Field) -> str:
         if field.elements.choices:
             inner = "/".join(f"`{choice}`" for choice in field.elements.choices)
         return f"list of {inner}"
-    text = TYPES[field.type]
+    text = TYPES[field.type] + (", or map by PVE node" if field.by_node else "")
     if field.type == "int" and field.minimum is not None and field.maximum is not None:
         text += f" {field.minimum}..{field.maximum}"
     return text

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from tests.lab.pve.server import Simulator
-from tests.lab.pve.state import Vm, Volume
+from tests.lab.pve.state import Vm
 from tests.play import run_play
 from tests.unit.spec_check.example import SPEC, changed
 
@@ -232,23 +232,6 @@ def test_one_more_machine_beside_one_that_nobody_can_name(run, proxmox, guests):
     guests[4101].conf["tags"] += ";name.prod-agent1"
     result = run(more, "--check", verb="add_host")
     assert "prod-agent1: PVE node pve2 is down, so nothing is done there" in result.stdout
-
-
-def test_machines_from_the_disk_of_a_template(run, proxmox, guests):
-    """A golden image, as Packer leaves it: the token sees it when its VM is in the pool."""
-    disk = "local-lvm:base-9000-disk-0"
-    guests[9000] = vm(9000, "golden", "pve1", template=1, scsi0=f"{disk},size=10G")
-    proxmox.cluster.storages["local-lvm"].on("pve1")[disk] = Volume(disk, "images", "raw", 10 << 30, vmid=9000)
-    spec = changed(hosts={}, images={"golden": {"volume": disk}}, proxmox__nodes=["pve1"])
-    for each in spec["slipway_classes"].values():
-        each["image"] = "golden"
-    text = failures(run(spec))
-    assert f"slipway_images.golden.volume: there is no volume {disk} on PVE node pve1, or the token may not" in text
-    assert "put VM 9000 into the cluster's pool" in text and "AllocateTemplate" not in text
-    proxmox.cluster.pools["prod"]["vms"].add(9000)
-    proxmox.cluster.users.pools_changed()
-    result = run(spec)
-    assert result.returncode == 0, result.stdout + result.stderr
 
 
 def test_missing_privileges_are_named(run, proxmox, guests):

@@ -73,6 +73,11 @@ def network_of(spec: Mapping[str, Any], each: Mapping[str, Any]) -> dict[str, An
     return {**spec["network"], **own} if own.get("cidr") else spec["network"]
 
 
+def pick_for(node: str | None, value: Any) -> Any:
+    """What holds on a PVE node, of a value that may be a map by PVE node."""
+    return value.get(node) if isinstance(value, Mapping) else value
+
+
 def address_in(network: Network | None, ip_offset: int, index: int) -> str | None:
     """Network + offset + index - 1; None when that lies outside."""
     place = ip_offset + index - 1

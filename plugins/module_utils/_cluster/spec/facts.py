@@ -4,21 +4,24 @@
 from __future__ import annotations
 
 import itertools
+import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ..._common.formats import parse_address, parse_network
 from ..._common.values import Problem, as_int, choose_from, grouped, natural_sort, problem
 from ..._proxmox.api.cluster_info import CPU_TYPES
-from ..._proxmox.api.config import GIB, gib_text, owner_of, parse_size
+from ..._proxmox.api.config import GIB, gib_text, parse_size
 from ..._proxmox.api.privileges import ROOT
 from ..._proxmox.vm.changes import CREATION_DEFAULTS
 from .advice import advice
+from .declared import classes_and_hosts, pick_for
 from .images import image_of, least_cpu, volumes_on, with_presets
 from .normal import Spec
 from .placement import MEMORY, memory_of
 from .plan import closed_classes, placement_of
 from .rke2_config import listed
+from .templates import find_lacks, find_slot, find_templates
 
 # What a storage is needed for: the content type, what it holds, and what the web page calls it.
 DISKS = ("images", "disks", "Disk image")
@@ -27,6 +30,9 @@ IMPORTS = ("import", "images to import", "Import")
 WHOLE = ("lvm",)
 # Rows of VMIDs that a note names.
 MOST_ROWS = 5
+# What a class may say as a map by PVE node, and what is told where a map leaves one out.
+BY_NODE = ("storage", "bridge")
+LEFT_OUT = ("it names nothing for {}", "add that to the map, or keep the class away from there with nodes")
 
 
 def facts_errors(spec: Spec, proxmox: Mapping, release: Mapping, machines: Iterable[Mapping]) -> list[Problem]:
@@ -39,7 +45,7 @@ def facts_errors(spec: Spec, proxmox: Mapping, release: Mapping, machines: Itera
     if "nodes" in proxmox:
         new = _new_machines(machines)
         full = with_presets(spec, proxmox, new)
-        for check in (_nodes, _pool, _privileges, _vmids, _on_nodes, _memory, _space):
+        for check in (_nodes, _maps, _pool, _privileges, _vmids, _on_nodes, _memory, _space):
             found.extend(each for each in check(full, proxmox, new) if each not in found)
     elif proxmox:
         found.append(_proxmox_failure(proxmox))
@@ -95,6 +101,15 @@ def _nodes(spec: Spec, facts: Mapping, new: list) -> Iterator[Problem]:
         elif name in needed and not nodes[name].get("online", True):
             fix = "start it, or take it out of the list while it is away: what runs elsewhere stays where it is"
             yield problem(path, f"PVE node {name} is offline", fix)
+
+
+def _maps(spec: Spec, facts: Mapping, new: list) -> Iterator[Problem]:
+    """Maps by PVE node name only nodes that there are."""
+    values = {f"{path}.{key}": each[key] for path, each, _class in classes_and_hosts(spec) for key in BY_NODE}
+    values |= {f"slipway_images.{name}.template": each.get("template") for name, each in spec["images"].items()}
+    for path, value in values.items():
+        for name in [each for each in value if each not in facts["nodes"]] if isinstance(value, Mapping) else ():
+            yield problem(f"{path}.{name}", f"there is no PVE node {name}", choose_from(name, facts["nodes"]))
 
 
 def _missing_pool(spec: Spec, facts: Mapping) -> str:
@@ -160,9 +175,10 @@ Lack = tuple[str, str, str]
 def _on_nodes(spec: Spec, facts: Mapping, new: list) -> Iterator[Problem]:
     """The same lack on several nodes is one error."""
     nodes: dict[tuple[str, str], dict[str, str]] = {}
-    for check in (_storages, _images, _seeds, _bridges, _cores, _cpus):
+    for check in (_storages, _images, _templates, _seeds, _bridges, _cores, _cpus):
         for machine, name, node in _uses(facts, new):
-            for path, words, fix in check(spec, machine, {**node, "volumes": volumes_on(facts, name)}):
+            known = {**node, "volumes": volumes_on(facts, name), "all": facts["nodes"]}
+            for path, words, fix in check(spec, machine, known):
                 nodes.setdefault((path, words), {}).setdefault(name, fix)
     for (path, words), fixes in nodes.items():
         names = natural_sort(fixes)
@@ -171,7 +187,9 @@ def _on_nodes(spec: Spec, facts: Mapping, new: list) -> Iterator[Problem]:
 
 
 def _storages(spec: Spec, machine: Mapping, node: Mapping) -> Iterator[Lack]:
-    yield from _storage(_path(spec, machine, "storage", "slipway_proxmox.storage"), machine["storage"], node, DISKS)
+    yield from ((_path(spec, machine, key), *LEFT_OUT) for key in BY_NODE if not machine[key])
+    if machine["storage"]:
+        yield from _storage(_path(spec, machine, "storage", "slipway_proxmox.storage"), machine["storage"], node, DISKS)
 
 
 def _storage(path: str, storage: str, node: Mapping, purpose: tuple[str, str, str]) -> Iterator[Lack]:
@@ -201,16 +219,25 @@ def _images(spec: Spec, machine: Mapping, node: Mapping) -> Iterator[Lack]:
         yield from _storage(
             f"{path}.storage" if own else "slipway_proxmox.image_storage", image["storage"], node, IMPORTS
         )
-    elif known is not None and volume not in known and owner_of(volume):
-        words = f"there is no volume {volume} on {{}}, or the token may not see it"
-        fix = f"put VM {owner_of(volume)} into the cluster's pool, and use PVE nodes that reach its disk"
-        yield f"{path}.volume", words, fix
-    elif known is not None and volume not in known:
+    elif volume and known is not None and volume not in known:
         fix = (
             f"{choose_from(volume, [each for each in known if ':import/' in each], 'image')}; or put the file there,"
             f" name another volume in {path}.volume, or have it downloaded: {path}.preset"
         )
         yield _path(spec, machine, "image"), f"there is no volume {volume} on {{}}", fix
+
+
+def _templates(spec: Spec, machine: Mapping, node: Mapping) -> Iterator[Lack]:
+    if not machine["clone"]:
+        return
+    path = f"slipway_images.{machine['image']}.template"
+    wanted = pick_for(machine["node"], image_of(spec, machine["image"])["template"])
+    yield from ((path, *lack) for lack in (find_lacks(wanted, machine, node["all"]) if wanted else [LEFT_OUT]))
+    for vm in filter(find_slot, find_templates(wanted, machine["node"], node["all"])[:1]):
+        size = vm["config"]["disks"][find_slot(vm)]["size"] or 0
+        if machine["disk"] and machine["disk"] < size:
+            words = f"{machine['disk']} GiB are less than the {size:g} GiB of template {vm['vmid']}"
+            yield _path(spec, machine, "disk"), words, f"set it to {math.ceil(size)} or more: disks only grow"
 
 
 def _seeds(spec: Spec, machine: Mapping, node: Mapping) -> Iterator[Lack]:

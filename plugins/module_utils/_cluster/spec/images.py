@@ -11,7 +11,7 @@ from ..._common.values import grouped, natural_sort, plain
 from .normal import Spec, normalise
 
 # One of them tells where an image comes from.
-SOURCES = ("preset", "url", "volume")
+SOURCES = ("preset", "url", "volume", "template")
 
 
 def image_of(spec: Mapping[str, Any], name: str) -> dict[str, Any]:
@@ -26,7 +26,7 @@ def image_of(spec: Mapping[str, Any], name: str) -> dict[str, Any]:
     mirror = entry.get("mirror") or spec.get("mirror")
     if mirror:
         entry |= {key: presets.mirrored(mirror, entry[key]) for key in ("url", "checksum_url") if entry.get(key)}
-    download = bool(preset or entry.get("url"))
+    download, template = bool(preset or entry.get("url")), entry.get("template")
     storage = entry.get("storage") or spec["proxmox"]["image_storage"]
     proxy = spec.get("proxy") or {}
     return {
@@ -38,7 +38,8 @@ def image_of(spec: Mapping[str, Any], name: str) -> dict[str, Any]:
         "checksum_url": entry.get("checksum_url"),
         "format": entry.get("format"),
         "storage": storage,
-        "volume": entry.get("volume") or (None if download else f"{storage}:import/{name}.qcow2"),
+        "volume": entry.get("volume") or (None if download or template else f"{storage}:import/{name}.qcow2"),
+        "template": template,
         "download": download,
         "user_data": entry.get("user_data")
         or (

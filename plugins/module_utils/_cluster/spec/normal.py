@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from copy import deepcopy
+from dataclasses import replace
 from typing import Any
 
 from ..._common import os_images as presets
@@ -43,7 +44,14 @@ def coerce(field: Field, value: Any) -> tuple[bool, Any]:
     return isinstance(value, Mapping), value
 
 
+def choose_field(field: Field, value: Any) -> Field:
+    """The field itself; a map of it, where it may differ by PVE node and does."""
+    by_node = field.by_node and isinstance(value, Mapping)
+    return Field("map", values=replace(field, by_node=False)) if by_node else field
+
+
 def _fill(field: Field, value: Any) -> Any:
+    field = choose_field(field, value)
     if value is None or value == "":  # an unanswered question of an AWX survey is an empty text
         value = deepcopy(field.default)
     understood, value = coerce(field, value) if value is not None else (True, None)

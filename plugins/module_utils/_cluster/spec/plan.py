@@ -15,12 +15,13 @@ from typing import Any
 from ..._common.formats import parse_address, parse_network
 from ..._common.tags import NETBOOT
 from ..._common.values import SpecError, as_bool, as_int, grouped, natural_key, natural_sort, plain
-from .declared import address_in, in_inventory, machine_name, network_of, split_name, trailing_number
+from .declared import address_in, in_inventory, machine_name, network_of, pick_for, split_name, trailing_number
 from .images import image_of
 from .normal import Spec, normalise
 from .placement import KEPT_APART, TOGETHER, Present, Wish, assign, free_memory
 from .rke2_settings import settings
 from .schema import MACHINE_ROLES, ROLES
+from .templates import plan_clone
 
 Machine = dict
 LAST_VMID = 999999999
@@ -179,7 +180,7 @@ class Planner:
 
     def machines(self, pve_nodes: Mapping[str, Any] | None = None) -> list[Machine]:
         seats = self._seats(pve_nodes)
-        return [self._machine(member, seats.get(member.name)) for member in self.members.values()]
+        return [self._machine(member, seats.get(member.name), pve_nodes or {}) for member in self.members.values()]
 
     def _pick(self, member: Member, name: str, fallback: Any = None) -> Any:
         """What the host says, else its class."""
@@ -222,7 +223,7 @@ class Planner:
                 wishes.append(Wish(member.name, tuple(nodes), turn, group, memory, *placement))
         return assign(wishes, present, free)
 
-    def _machine(self, member: Member, seat: str | None) -> Machine:
+    def _machine(self, member: Member, seat: str | None, pve_nodes: Mapping[str, Any]) -> Machine:
         spec, each = self.spec, self._class(member)
         network = network_of(spec, each)
         subnet = parse_network(member.host.get("cidr") or network["cidr"])
@@ -269,14 +270,15 @@ class Planner:
             "profile": self._pick(member, "image") if boot == "pxe" else None,
             **{key: self._merged(member, key) for key in ("install_disk", "install_system")},
             "install_arguments": list(self._pick(member, "install_arguments", [])),
-            "bridge": self._pick(member, "bridge", network["bridge"]),
+            "bridge": pick_for(node, self._pick(member, "bridge", network["bridge"])),
             "vlan": self._pick(member, "vlan", network["vlan"]),
             "mtu": network["mtu"],
             "nics": nics,
             **{key: self._pick(member, key) for key in ("cores", "memory", "disk", "cpu")},
-            "storage": self._pick(member, "storage", spec["proxmox"]["storage"]),
+            "storage": pick_for(node, self._pick(member, "storage", spec["proxmox"]["storage"])),
             "image": image,
             "image_volume": image_of(spec, image)["volume"] if image else None,
+            "clone": plan_clone(image_of(spec, image)["template"], node, existing, pve_nodes) if image else None,
             "vm": {**(each.get("vm") or {}), **(host.get("vm") or {})},
             "labels": {key: str(value) for key, value in labels.items()},
             # Where a VM runs, in the words of Kubernetes and of Proxmox VE's cloud controller and CSI driver.

@@ -50,6 +50,7 @@ class Field:
     key_word: str = "name"
     example: Any = None
     secret: bool = False
+    by_node: bool = False  # a map from PVE nodes to such values will do as well
     part: str = ""
 
 
@@ -188,8 +189,8 @@ _HARDWARE = _dict(
         default_text="`x86-64-v2-AES` for new machines, `x86-64-v3` where the image needs it",
         example="host",
     ),
-    storage=_str("Storage of the disk.", "storage", default_text="`slipway_proxmox.storage`"),
-    bridge=_str("Bridge of the network card.", "bridge", default_text="`slipway_network.bridge`"),
+    storage=_str("Storage of the disk.", "storage", default_text="`slipway_proxmox.storage`", by_node=True),
+    bridge=_str("Bridge of the network card.", "bridge", default_text="`slipway_network.bridge`", by_node=True),
     vlan=_int("VLAN tag of the network card.", 1, 4094, default_text="`slipway_network.vlan`"),
     labels=_map(
         "Node labels. Those of a host are merged over those of its class, key by key.",
@@ -418,7 +419,7 @@ VARIABLES: dict[str, Field] = {
         _dict(
             preset=_str(
                 "A known cloud image, downloaded with its checksum and prepared for the first boot. Either this,"
-                " `url` or `volume`.",
+                " `url`, `volume` or `template`.",
                 example="debian13",
             ),
             mirror=_str("Where to fetch the preset's files instead of its own server.", "url"),
@@ -433,12 +434,12 @@ VARIABLES: dict[str, Field] = {
             ),
             format=_str("Format of the image, unpacked.", choices=FORMATS, default_text="from the name in `url`"),
             volume=_str(
-                "The Proxmox volume to copy, also a template's disk (`local-lvm:base-9000-disk-0`); it must exist on"
-                " each PVE node that needs it.",
+                "The Proxmox volume to copy; it must exist on each PVE node that needs it.",
                 "volume",
                 default_text="`<image_storage>:import/<name>.qcow2`, unless downloaded",
                 example="local:import/debian13.qcow2",
             ),
+            template=_str("VMID or name of a VM template to clone.", example=9000, by_node=True),
             storage=_str("Storage to download to.", "storage", default_text="`slipway_proxmox.image_storage`"),
             user_data=_str(
                 "cloud-init user-data for the first boot, without secrets; it must install the guest agent unless the"

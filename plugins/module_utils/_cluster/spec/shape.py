@@ -9,7 +9,7 @@ from typing import Any
 
 from ..._common.formats import CHECKS
 from ..._common.values import Problem, choose_from, nearest, problem
-from .normal import coerce
+from .normal import choose_field, coerce
 from .schema import FOR_DECLARED, INTERNAL, INTERNAL_PREFIX, INVENTORY, OWN_KEYS, POWER, VARIABLES, Field, short
 
 _TYPE_WORDS = {
@@ -54,6 +54,7 @@ def field_errors(field: Field, value: Any, path: str) -> Iterator[Problem]:
         if field.required:
             yield problem(path, "it is missing", _missing(field, path))
         return  # an empty answer of an AWX survey is no answer
+    field = choose_field(field, value)
     understood, coerced = coerce(field, value)
     if not understood:
         wanted, way_out = _TYPE_WORDS[field.type]

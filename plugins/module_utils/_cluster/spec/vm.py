@@ -8,6 +8,7 @@ from typing import Any
 
 from ..._common.formats import parse_address
 from ..._common.values import SpecError, plain
+from ..._proxmox.vm.changes import CREATION_DEFAULTS
 from ..._proxmox.vm.desired import BOOT_DISK
 from .images import image_of, least_cpu
 from .normal import normalise
@@ -28,7 +29,8 @@ def vm_options(machine: Mapping[str, Any], spec: Mapping) -> dict[str, Any]:
         if not machine.get(needed):
             raise SpecError(f"{name} has no {needed}: it can't become a virtual machine")
     netboot = machine["boot"] == "pxe"
-    if not machine.get("image_volume") and not machine.get("exists") and not netboot:
+    clone = machine.get("clone") or {}
+    if not (machine.get("image_volume") or clone.get("source") or machine.get("exists") or netboot):
         raise SpecError(f"{name} has no image_volume: it can't become a virtual machine")
     extra = dict(machine.get("vm") or {})
     options = {
@@ -68,7 +70,24 @@ def vm_options(machine: Mapping[str, Any], spec: Mapping) -> dict[str, Any]:
     }
     said = extra.get("config") or {}
     options.update({name: None for name, key in YIELDING.items() if key in said})
-    return _without_none({**options, **extra})
+    return _without_none(_as_clone(machine, {**options, **extra}) if clone else {**options, **extra})
+
+
+def _as_clone(machine: Mapping[str, Any], options: dict[str, Any]) -> dict[str, Any]:
+    """The options of a VM whose image is a template."""
+    source, slot = machine["clone"]["source"], machine["clone"]["slot"]
+    if source:
+        options["clone"] = {"source": str(source), "full": True, "storage": machine["storage"]}
+    if slot != BOOT_DISK:
+        disks = options.get("disks") or {}
+        options["disks"] = {**disks, slot: {"size": options.pop("disk"), **(disks.get(slot) or {})}}
+    if machine["state"] == "installing":
+        # What a class leaves out shall mean the same as with any image, whatever the template has.
+        usual = {"sockets": 1, "cpu": CREATION_DEFAULTS["cpu"]}
+        said = options.get("config") or {}
+        options |= {key: usual[key] for key in usual if not options.get(key) and key not in said}
+        options["nics"] = [{"vlan": 0, "mtu": 0, **card} for card in options["nics"]]
+    return options
 
 
 def _netboot(machine: Mapping[str, Any], extra: dict[str, Any]) -> dict[str, Any]:
@@ -88,6 +107,8 @@ def _cloud_init(machine: Mapping[str, Any], spec: Mapping[str, Any], extra: Mapp
     needed = image_of(spec, machine["image"])["user_data"] if machine.get("image") else None
     # It makes way for the user's own, which cloud-init lays over it then.
     data = {"vendor_data" if said.get("user_data") else "user_data": needed} if needed else {}
+    # A clone gets its settings in a second step, which a run that was killed leaves to the next.
+    unfinished = machine.get("clone") and machine["state"] == "installing"
     own = _without_none(
         {
             "user": spec["ssh"]["user"],
@@ -98,7 +119,7 @@ def _cloud_init(machine: Mapping[str, Any], spec: Mapping[str, Any], extra: Mapp
             # has its own say in that.
             "upgrade": None if data or said.get("user_data") else False,
             # What acts at the first boot only is nothing to compare on a machine that has had it.
-            **({} if machine.get("exists") else data),
+            **({} if machine.get("exists") and not unfinished else data),
         }
     )
     first = _first_addresses(machine)

@@ -26,7 +26,7 @@ ELSEWHERE = {
     "node": "node of the host, or nodes",
     "pool": "slipway_proxmox.pool",
     "iso": "image",
-    "clone": "image, with the template's disk as its volume in slipway_images",
+    "clone": "image, with a template in slipway_images",
     "tags_exact": "tags",
     "declared": "slipway_hosts",
     "cloud_init.user": "slipway_ssh.user",

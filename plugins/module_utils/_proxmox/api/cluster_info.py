@@ -9,10 +9,10 @@ import typing as t
 from ..._common.errors import doing
 from ..._common.tags import OURS, parse_tags
 from ..vm.vmids import taken_from, taken_of
-from .config import owner_of
 from .errors import GatewayError, NotFound, PermissionDenied, Unanswered
 from .privileges import ROOT, Needs, missing_privileges, parse_version
-from .resources import read_resources
+from .resources import is_vm, read_resources
+from .snapshot import config_view
 
 if t.TYPE_CHECKING:
     from .client import Client
@@ -51,20 +51,15 @@ def gather(client: Client, options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     online = sorted(name for name, node in nodes.items() if node["online"])
     for name, found in zip(online, client.map(lambda node: _node(client, node, "cores" in nodes[node]), online)):
         nodes[name].update(found)
-    wanted: list[tuple[str, str, str, int | None]] = [
-        (name, storage, "import", None)
+    wanted = [
+        (name, storage)
         for name in online
         for storage, facts in nodes[name]["storages"].items()
         if "import" in facts["content"] and facts["active"]
     ]
-    # All disks of all VMs would be a long list.
-    disks = sorted({(volume.partition(":")[0], owner) for volume in options["volumes"] if (owner := owner_of(volume))})
-    wanted += [
-        (name, storage, "images", owner)
-        for name in online
-        for storage, owner in disks
-        if nodes[name]["storages"].get(storage, {}).get("active")
-    ]
+    for entry in filter(is_vm, resources):
+        if entry["node"] in online and {str(entry["vmid"]), entry.get("name")} & set(options["templates"]):
+            nodes[entry["node"]].setdefault("templates", []).extend(_read_template(client, entry))
     listed = client.map(lambda each: _content(client, *each), wanted)
     visible = {int(entry["vmid"]) for entry in resources if "vmid" in entry}
     hidden = taken_of(client, [vmid for vmid in options["vmids"] if vmid not in visible])
@@ -128,14 +123,23 @@ def _node(client: Client, node: str, audit: bool) -> dict[str, t.Any]:
     }
 
 
-def _content(client: Client, node: str, storage: str, kind: str, owner: int | None) -> list[dict[str, t.Any]]:
+def _read_template(client: Client, entry: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
     try:
-        volumes = client.get(f"/nodes/{node}/storage/{storage}/content", {"content": kind, "vmid": owner})
+        config = client.get(f"/nodes/{entry['node']}/qemu/{entry['vmid']}/config")
+    except (NotFound, GatewayError, Unanswered):
+        return []  # it, or its node, is gone since the list was made
+    known = {key: entry.get(key) for key in ("vmid", "name", "node")}
+    return [{**known, "template": bool(config.get("template")), "config": config_view(config)}]
+
+
+def _content(client: Client, node: str, storage: str) -> list[dict[str, t.Any]]:
+    try:
+        volumes = client.get(f"/nodes/{node}/storage/{storage}/content", {"content": "import"})
     except (PermissionDenied, NotFound, GatewayError, Unanswered):
         # A listing that we may not see is an empty one, as it is in the server's own lists.
         return []
     told = ("volid", "format", "size")
     return [
-        {"node": node, "storage": storage, "content": kind, **{key: volume.get(key) for key in told}}
+        {"node": node, "storage": storage, "content": "import", **{key: volume.get(key) for key in told}}
         for volume in volumes
     ]

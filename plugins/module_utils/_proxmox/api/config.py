@@ -21,8 +21,6 @@ CACHES = ("none", "writethrough", "writeback", "directsync", "unsafe")
 SLOT = re.compile(r"^(ide[0-3]|sata[0-5]|scsi([0-9]|[12][0-9]|30)|virtio([0-9]|1[0-5]))$")
 DISK = re.compile(r"^(ide[0-3]|sata[0-5]|scsi\d+|virtio\d+|efidisk0|tpmstate0)$")
 NIC = re.compile(r"^net(\d+)$")
-# local-lvm:base-9000-disk-0, local:9000/base-9000-disk-0.qcow2
-_DISK_OF = re.compile(r"[:/](?:base|vm)-(\d+)-[^/]+$")
 IPCONFIG = re.compile(r"^ipconfig(\d+)$")
 SERIAL = re.compile(r"^serial\d+$")
 
@@ -290,12 +288,6 @@ def macs_of(config: t.Mapping[str, t.Any]) -> list[str]:
 CREATION_ONLY = ("file", "size", "import-from", "format", "media")
 # The key of the bare word in a property string.
 _MAIN = {"agent": "enabled", "cpu": "cputype", "vga": "type", "machine": "type", "rng0": "source", "startup": "order"}
-
-
-def owner_of(volume: str) -> int | None:
-    """VMID of the VM whose disk a volume is; None for an image to import."""
-    found = _DISK_OF.search(volume)
-    return int(found[1]) if found else None
 
 
 def same_raw(key: str, one: t.Any, other: t.Any) -> bool:

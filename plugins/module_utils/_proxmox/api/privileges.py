@@ -11,6 +11,7 @@ import typing as t
 from dataclasses import dataclass, fields
 
 from ..._common.options import flag, items
+from ..._common.values import names_in
 from . import config as cfg
 
 ZONES = "/sdn/zones"
@@ -71,7 +72,7 @@ class Needs:
     @classmethod
     def from_options(cls, options: t.Mapping[str, t.Any]) -> Needs:
         given: dict[str, t.Any] = {each.name: options[each.name] for each in fields(cls) if options.get(each.name)}
-        lists = {key: tuple(_unique(value)) for key, value in given.items() if isinstance(value, list)}
+        lists = {key: tuple(names_in(value)) for key, value in given.items() if isinstance(value, list)}
         return cls(**{**given, **lists})
 
 
@@ -193,7 +194,7 @@ def needs_of_options(new: t.Mapping[str, t.Any], old: t.Mapping[str, t.Any] | No
                 guarded.append(option if _is_left_to_root(option, str(each)) else None)
         if option in ON_EVERYTHING:
             guarded.append(option)
-    return Needs(mappings=tuple(_unique(mappings)), options=tuple(_unique(guarded)))
+    return Needs(mappings=tuple(names_in(mappings)), options=tuple(names_in(guarded)))
 
 
 def parse_version(text: str) -> tuple[int, ...]:
@@ -331,26 +332,23 @@ def needs_of(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     images = list((spec.get("images") or {}).values())
     machines = [*classes, *hosts]
     nodes = [*(proxmox.get("nodes") or []), *(node for each in classes for node in each.get("nodes") or [])]
-    volumes = [str(each["volume"]) for each in images if each.get("volume")]
-    # The disk of a template is copied, with rights on its VM.
-    templates = [volume.partition(":")[0] for volume in volumes if cfg.owner_of(volume)]
-    imports = [volume.partition(":")[0] for volume in volumes if not cfg.owner_of(volume)]
+    imports = [str(each["volume"]).partition(":")[0] for each in images if each.get("volume")]
     network = spec.get("network") or {}
     cards = [card for each in machines for card in each.get("nics") or []]
     options = [needs_of_options(_options_of(each)) for each in machines]
     return {
         "pool": proxmox.get("pool"),
-        "storages": _unique([proxmox.get("storage"), *(each.get("storage") for each in machines), *templates]),
-        "image_storages": _unique([proxmox.get("image_storage"), *(each.get("storage") for each in images), *imports]),
-        "bridges": _unique([network.get("bridge"), *(each.get("bridge") for each in [*machines, *cards])]),
-        "nodes": _unique([*nodes, *(each.get("node") for each in hosts)]),
+        "storages": names_in([proxmox.get("storage"), *(each.get("storage") for each in machines)]),
+        "image_storages": names_in([proxmox.get("image_storage"), *(each.get("storage") for each in images), *imports]),
+        "bridges": names_in([network.get("bridge"), *(each.get("bridge") for each in [*machines, *cards])]),
+        "nodes": names_in([*nodes, *(each.get("node") for each in hosts)]),
         # A node that may not download gets its images by upload, so that nothing is missing.
         "download": False,
         "node_status": any((each.get("placement") or {}).get("strategy") == "memory" for each in [spec, *classes]),
         "delete_images": False,
         "snapshots": False,
-        "mappings": _unique(name for each in options for name in each.mappings),
-        "options": _unique(name for each in options for name in each.options),
+        "mappings": names_in(name for each in options for name in each.mappings),
+        "options": names_in(name for each in options for name in each.options),
     }
 
 
@@ -361,7 +359,3 @@ def _options_of(machine: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     images = {slot: f"import-from={disk['image']}" for slot, disk in disks.items() if (disk or {}).get("image")}
     said = {"startup": vm.get("startup") or None, "rng0": vm.get("rng"), "cpu": machine.get("cpu"), **images}
     return {**said, **(vm.get("config") if isinstance(vm.get("config"), dict) else {})}
-
-
-def _unique(names: t.Iterable[str | None]) -> list[str]:
-    return list(dict.fromkeys(name for name in names if name))
