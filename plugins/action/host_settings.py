@@ -45,7 +45,7 @@ class ActionModule(ActionBase):
             if not result.get("failed"):
                 render = renderer(f"{task_vars['role_path']}/templates")
                 options = loadbalancer.texts(render, options, task_vars["inventory_hostname"], result)
-                if options["watch"]:
+                if "watch" in options:
                     options["watch"]["script"] = Path(task_vars["role_path"], "files/watch_api.py").read_text("utf-8")
         elif options.get("apt_proxy"):
             options["apt_proxy"], login = split_login(options["apt_proxy"])

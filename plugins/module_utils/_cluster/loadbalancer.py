@@ -87,7 +87,7 @@ def texts(
     }  # fmt: skip
     # A server answers for the API itself.
     has_haproxy = not options["server_data_dir"] or options["publish"] or options["frontends"]
-    found = {"configs": {"haproxy": render("haproxy.cfg", values)} if has_haproxy else {}, "units": {}, "watch": {}}
+    found = {"configs": {"haproxy": render("haproxy.cfg", values)} if has_haproxy else {}, "units": {}}
     if "interface" in network:
         own, addresses = own_address(options, name), [peer["address"] for peer in options["peers"]]
         # Order in the list is priority; adding one at the end changes nothing for the others.
@@ -95,5 +95,6 @@ def texts(
         values |= {"priority": 250 - 10 * addresses.index(own), "timing": PROFILES[options["profile"]]}
         found["configs"]["keepalived"] = render("keepalived.conf", values)
         found["units"] = {each: render(f"{each}.service.conf", values) for each in found["configs"]}
-        found["watch"] = {"unit": render("watch.service", values)} if options["server_data_dir"] else {}
+        if options["server_data_dir"]:
+            found["watch"] = {"unit": render("watch.service", values)}
     return found

@@ -27,7 +27,7 @@ def converge(machine: Machine, options: Mapping[str, Mapping[str, str]]) -> None
         for path in (WATCH_UNIT, WATCH_SCRIPT):
             machine.write(path, None)
         return
-    configs, units, watch = options["configs"], options["units"], options["watch"]
+    configs, units, watch = options["configs"], options["units"], options.get("watch")
     if watch and "haproxy" not in configs:
         remove(machine, "haproxy")
     watching = [machine.write(WATCH_SCRIPT, watch["script"]), machine.write(WATCH_UNIT, watch["unit"])] if watch else []

@@ -138,7 +138,10 @@ def test_variables_in_examples_are_accepted(name):
     for example in examples(TEXTS[name]):
         if isinstance(example, list) or "plugin" in example:
             continue
-        assert set(example) <= OPTIONS
+        if "all" in example:  # an inventory
+            assert example == yaml.safe_load((TOP / "examples/existing/inventory.yml").read_text())
+            continue
+        assert set(example) - {"ansible_host"} <= OPTIONS
         wanted = {key: value for key, value in example.items() if key in VARIABLES}
         # "..." stands for what a reader fills in.
         assert [error for error in spec_errors({**EXAMPLE, **wanted}) if "..." not in str(error)] == []

@@ -96,7 +96,7 @@ def delete_errors(
     errors = []
     for role, what in (("server", "server"), ("loadbalancer", "load balancer")):
         there = [m["name"] for m in known.values() if m["role"] == role and m["exists"]]
-        is_needed = role == "server" or normal["endpoint"]["mode"] == "loadbalancer"
+        is_needed = role == "server" or normal["endpoint"]["mode"] not in ("servers", "external")
         if is_needed and there and set(there) <= set(names):
             errors.append(
                 f"{' and '.join(there)} {'is' if len(there) == 1 else 'are'} all that the cluster has of {what}s;"
