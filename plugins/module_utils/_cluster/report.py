@@ -70,7 +70,9 @@ def host_lines(rows: Iterable[Mapping[str, Any]]) -> list[str]:
         ]
         for row in rows
     ]
-    widths = [max((len(cells[column]) for cells in table), default=0) for column in range(7)]
+    if all(cells[3:5] == ["-", "-"] for cells in table):  # a cluster without VMs
+        table = [cells[:3] + cells[5:] for cells in table]
+    widths = [max(map(len, column)) for column in zip(*table)]
     return ["  ".join(cell.ljust(width) for cell, width in zip(cells, widths)).rstrip() for cells in table]
 
 

@@ -131,6 +131,9 @@ def release_machine(machine: Machine, claim: Mapping[str, str]) -> None:
         shutil.rmtree(machine.path(folder), ignore_errors=True)
     for path in (ORIGINALS, CLAIM):
         machine.path(path).unlink(missing_ok=True)
-    for folder in sorted({FOLDER, *(each for was in originals.values() for each in was["folders"])}, reverse=True):
+    # RKE2's uninstaller leaves /opt/cni, empty.
+    for folder in sorted(
+        {FOLDER, "/opt/cni", *(each for was in originals.values() for each in was["folders"])}, reverse=True
+    ):
         with contextlib.suppress(OSError):  # it holds something of somebody else's
             machine.path(folder).rmdir()

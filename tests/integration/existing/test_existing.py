@@ -23,7 +23,7 @@ TRACES = """sudo sh -c '
 find /etc/rancher /etc/cni /etc/slipway /opt/cni /usr/local/bin /var/lib/slipway /var/cache/slipway \
      /var/lib/rancher /var/lib/kubelet /etc/keepalived/keepalived.conf
 find /etc -name "*slipway*" -o -name "*rke2*"
-sha256sum /etc/fstab; ip -o address | cut -d" " -f2-7; nft list tables
+sha256sum /etc/fstab; ip -o address | cut -d" " -f2-7; nft list ruleset | grep -iE "kube|cni|flannel"
 findmnt -rn -o TARGET | grep -E "kubelet/|k3s|netns/"; pgrep -l "kube|containerd|etcd|rke2|keepalived|haproxy"
 ' 2>/dev/null; true"""
 
@@ -128,7 +128,7 @@ def test_a_fifth_machine_joins_and_leaves_also_when_that_is_killed(home):
     home.kill("join_host", "PLAY [Prepare the hosts]", DICE.uniform(0, 20), **fifth)
     home.run("join_host", **fifth)
     assert home.ready() == [*NODES, name]
-    home.kill("delete_host", "Empty the node", DICE.uniform(0, 20), confirm=name, **fifth)
+    home.kill("delete_host", "Empty the node", DICE.uniform(0, 10), confirm=name, **fifth)
     home.delete(name)
     del home.group("rke2_agent")[name]
     assert home.ready() == NODES
@@ -171,7 +171,9 @@ def test_published_ports_and_own_front_ends_answer_on_the_address(home):
     own = "frontend hello\n    bind :8081\n    mode http\n    http-request return status 200 content-type text/plain string hi"
     home.variables["slipway_loadbalancer"] = {"publish": {"8080": 8080}, "frontends": own}
     home.run("site")
-    assert home.lab.inside("curl", "-sSf", "--retry", "5", "--retry-all-errors", f"http://{VIP}:8080/hostname") == "pc4\n"
+    assert (
+        home.lab.inside("curl", "-sSf", "--retry", "5", "--retry-all-errors", f"http://{VIP}:8080/hostname") == "pc4\n"
+    )
     assert home.lab.inside("curl", "-sSf", f"http://{VIP}:8081/") == "hi"
     del home.variables["slipway_loadbalancer"]
     home.lab.on("pc4", "sudo systemctl stop page")
@@ -236,3 +238,38 @@ def test_destroy_leaves_all_machines_as_they_were(home):
     home.run("destroy", confirm="home")
     assert {name: home.lab.on(name, TRACES) for name in NODES} == home.before
     assert home.run("destroy", confirm="home").changed == 0
+
+
+@pytest.mark.long
+def test_one_server_grows_to_three_that_are_reached_in_other_ways(home):
+    """By a jump host, and as a user whose sudo wants a password: the record's copies go the same way."""
+    password = "owner-0123456789"
+    owner = "useradd -m -G sudo owner && cp -r ~admin/.ssh ~owner && chown -R owner: ~owner && chpasswd"
+    home.lab.on("mini2", f"sudo sh -c '{owner}'", reads=f"owner:{password}\n")
+    known, key = home.variables["ansible_ssh_common_args"], home.variables["ansible_ssh_private_key_file"]
+    jump = f"{known} -o ProxyCommand='ssh {known} -i {key} -W %h:%p admin@192.0.2.41'"
+    servers, endpoint = home.group("rke2_server"), home.variables.pop("slipway_endpoint")
+    home.group("rke2_agent").clear()
+    servers.clear()
+    servers["mini2"] = {"ansible_host": "192.0.2.22", "ansible_user": "owner", "ansible_become_password": password}
+    assert password not in home.run("site", "-vvv").output
+    assert home.ready() == ["mini2"]
+    home.variables["slipway_endpoint"] = endpoint
+    servers["mini1"] = {"ansible_host": "192.0.2.21", "ansible_ssh_common_args": jump}
+    servers["mini3"] = {"ansible_host": "192.0.2.23"}
+    home.run("site")
+    assert home.ready() == SERVERS
+    assert VIP in home.lab.kubeconfig.read_text()
+    home.changes_nothing(SERVERS)
+
+
+@pytest.mark.long
+def test_one_server_goes_on_when_the_majority_is_lost(home):
+    for name in ("mini1", "mini3"):
+        home.lab.call("kill", name)
+    assert "it takes 2 of 3 servers, and 1 answer" in home.run("reboot", well=False).output
+    home.run("restore", restore_from="mini2", restore_without=["mini1", "mini3"], confirm="home")
+    for name in ("mini1", "mini3"):
+        del home.group("rke2_server")[name]
+    home.run("site")
+    assert home.ready() == ["mini2"]

@@ -45,7 +45,9 @@ for link in cni0 flannel.1 flannel-v6.1; do
     ip link delete "$link" 2>/dev/null || true
 done
 # The kubelet code writes a few chains of its own into the machine's network namespace.
-if command -v iptables-save >/dev/null; then
-    iptables-save | grep -v -E 'KUBE-|CNI-|cali|CILIUM_|flannel' | iptables-restore
-fi
+for tables in iptables ip6tables; do
+    if command -v "$tables-save" >/dev/null; then
+        "$tables-save" | grep -v -E 'KUBE-|CNI-|cali|CILIUM_|flannel' | "$tables-restore"
+    fi
+done
 exit 0
