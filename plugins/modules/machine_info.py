@@ -36,6 +36,10 @@ daemons:
   description: Paths of somebody else's configurations of keepalived and haproxy, by daemon.
   returned: success
   type: dict
+is_holder:
+  description: Whether it is a server that was set up to hold the virtual address.
+  returned: success
+  type: bool
 vip_answers:
   description: Hardware addresses that answer for O(vip). Only a machine without a claim asks.
   returned: success

@@ -70,7 +70,7 @@ def check_cluster(run: Run) -> None:
     """The rest of begin. It waits for the first look where the inventory lists machines."""
     kind = VERBS[run.state["verb"]]
     if "slipway_inventory" in run.groups:
-        note_looks(run)
+        note_looks(run, _read_inventory_file(run).get("record", {}) if run.state["offline"] else {})
     facts = _check(run, kind)
     # Only a user who has a boot server, or declares hosts for one, is asked for it.
     declared = [*run.spec["classes"].values(), *run.spec["hosts"].values()]
@@ -124,7 +124,11 @@ def _check(run: Run, kind: Verb) -> dict[str, Any]:
     refuse("" if static else request_refusal(verb, spec))
     online = kind.asks_proxmox and not run.state["offline"]
     machines = run.state["inventory"]
-    unfit = inventory_errors(machines, run.state["record"], spec, verb, kind.takes) if online and machines else []
+    unfit = (
+        inventory_errors(machines, run.state["record"], spec, verb, kind.takes)
+        if kind.asks_proxmox and machines
+        else []
+    )
     locks = online and kind.locks and not static and not unfit and not lacks_confirmation(verb, spec)
     lock_error = _take_lock(run, kind) if locks else None
     online = online and run.has_proxmox
@@ -271,9 +275,10 @@ def plan_hosts(run: Run) -> None:
     if not kind.asks_proxmox:
         run.state.update(hosts=[], existing=[])
     elif run.state["offline"]:
-        _read_inventory_file(run)
+        known = _read_inventory_file(run)
+        run.state.update(hosts=known["machines"], host_keys=known["host_keys"], existing=[], running=known["reached"])
     else:
-        listed = existing_members(run.state["inventory"], run.state["record"], run.cluster)
+        listed = existing_members(run.state["inventory"], run.state["record"], run.cluster, kind.takes)
         existing = [*run.state["found"]["vms"], *run.metal, *listed]
         wishes = run.state.get("wishes") or requested_hosts(verb, spec, existing)
         hosts = plan_machines(
@@ -298,9 +303,8 @@ def prepare(run: Run) -> None:
     PREPARATIONS[run.state["verb"]](run)
 
 
-def _read_inventory_file(run: Run) -> None:
+def _read_inventory_file(run: Run) -> dict[str, Any]:
+    """What `provision` has written down; see inventory_document."""
     path = _inventory_file(run)
     document = yaml.safe_load(path.read_text(encoding="utf-8")) if path else {}
-    known = document["all"]["vars"]["slipway_provisioned"]
-    run.state.update(hosts=known["machines"], host_keys=known["host_keys"], existing=[])
-    run.state["running"] = known["reached"]
+    return document["all"]["vars"]["slipway_provisioned"]

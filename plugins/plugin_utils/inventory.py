@@ -5,16 +5,20 @@ from __future__ import annotations
 
 import re
 import secrets
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
 from ..module_utils._cluster import inventory
+from ..module_utils._cluster.hosts import ON_SERVERS
 from ..module_utils._cluster.verbs.convergence import told_host
 from ..module_utils._common.formats import CHECKS, parse_address
 from ..module_utils._common.tags import ROLE_GROUPS
+from ..module_utils._common.values import plain
 from .connect import ssh_options
 from .relay import socket_path
 from .run import Run
+from .tags import tag_hosts
 
 # Of a machine that nobody has looked at.
 UNSEEN: dict[str, Any] = {
@@ -23,20 +27,21 @@ UNSEEN: dict[str, Any] = {
     "addresses": [],
     "occupants": [],
     "daemons": {},
+    "is_holder": False,
     "vip_answers": [],
 }
 
 
 def list_machines(run: Run) -> None:
     """Read the inventory. Hosts that our inventory plugin or `provision` has put there are VMs, and known otherwise."""
-    found = {}
+    found, common = {}, run.host_vars("localhost")
     for name, roles in inventory.listed_roles(run.groups, run.spec).items():
         given = run.host_vars(name)
         if given.get("slipway_owned") or "slipway_machine" in given:
             continue
-        if run.host_variable(name, "slipway_cluster") not in (None, run.cluster):
+        if run.cluster and run.host_variable(name, "slipway_cluster") not in (None, run.cluster):
             continue
-        own = [each for each in given if each.startswith("slipway_") and each not in run.vars]
+        own = [each for each in given if each.startswith("slipway_") and plain(given[each]) != plain(common.get(each))]
         found[name] = {
             **UNSEEN,
             **{key: run.host_variable(name, f"slipway_{key}") for key in ("address", "labels", "taints")},
@@ -67,8 +72,11 @@ def tell_machines(run: Run) -> None:
     run.tell(told)
 
 
-def note_looks(run: Run) -> None:
-    """Take what the machines have said, and what the record remembers of them, into the specification."""
+def note_looks(run: Run, provisioned: Mapping[str, Any]) -> None:
+    """Take what the machines have said, and what the record remembers of them, into the specification.
+
+    provisioned is the record as `provision` has written it down, for a run that can't ask Proxmox VE.
+    """
     listed, cluster = run.state["inventory"], run.cluster
     looks = run.registered("slipway__look", list(listed))
     # Nothing is written to a machine that is somebody else's.
@@ -77,14 +85,30 @@ def note_looks(run: Run) -> None:
         for name, look in looks.items()
         if socket_path(run.state["folder"], name).exists() and not inventory.is_foreign(name, look, cluster)
     ]
-    record = {} if run.state["offline"] or not cluster else run.store.read().get("record", {})
-    # As the user has said it: the machines' own network isn't known yet.
+    record = provisioned if run.state["offline"] or not cluster else run.store.read().get("record", {})
+    if run.state["verb"] == "status":  # it shows such a member, and doesn't log in there again
+        foreign = [
+            name for name, look in looks.items() if "claim" in look and inventory.is_foreign(name, look, cluster)
+        ]
+        looks.update({name: {"msg": "it is somebody else's now; preflight tells more"} for name in foreign})
     seen = {
         name: inventory.with_look(name, each, looks.get(name, {}), record, run.spec) for name, each in listed.items()
     }
     run.learn(
-        inventory=seen, record=record, cluster_id=inventory.cluster_id(seen, record, cluster) or secrets.token_hex(8)
+        inventory=seen, record=record, cluster_id=inventory.cluster_id(seen, record, run.spec) or secrets.token_hex(8)
     )
+
+
+def take_machines(run: Run, hosts: list[dict[str, Any]]) -> list[str]:
+    """Enter those of the hosts into the record that are machines of the inventory; returns the new ones."""
+    machines, known = run.state["inventory"], inventory.remembered(run.state["record"])
+    lacking = [host for host in hosts if host["name"] in machines and host["name"] not in known]
+    lacking = [host for host in lacking if not machines[host["name"]]["silence"]]
+    # Members are lacking where the record is younger than they are, as on a Proxmox VE that came later.
+    tag_hosts(run, {host["name"]: host["state"] if host["exists"] else "ready" for host in lacking})
+    if any(machines[host["name"]]["is_holder"] for host in lacking):
+        run.keep(**{ON_SERVERS: True})
+    return [host["name"] for host in lacking if not host["exists"]]
 
 
 def forget_machines(run: Run, names: list[str]) -> list[dict[str, Any]]:
@@ -100,7 +124,10 @@ def forget_machines(run: Run, names: list[str]) -> list[dict[str, Any]]:
             )
         if run.state["verb"] != "destroy" and not run.is_check:
             run.state["notes"].append(f"remove {_find_line(run, name)}, or the next site joins it again")
-    if run.state["verb"] != "destroy" and (outcomes or set(names) & set(inventory.remembered(run.state["record"]))):
+    known, everything = inventory.remembered(run.state["record"]), run.state["verb"] == "destroy"
+    for name in (name for name in known if name not in machines and (everything or name in names)):
+        run.state["notes"].append(f"{name} is not in the inventory, so it was not cleaned and may still run RKE2")
+    if not everything and (outcomes or set(names) & set(known)):
         run.keep(**inventory.forgetting(run.state["record"], names))
         run.store.forget(names)
     return outcomes

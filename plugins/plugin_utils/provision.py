@@ -8,12 +8,11 @@ from typing import Any
 from ..module_utils._cluster import hosts as planned
 from ..module_utils._cluster.hosts import limit_machines
 from ..module_utils._cluster.scope import limit_refusal
-from ..module_utils._cluster.spec.declared import in_inventory
 from ..module_utils._cluster.spec.images import image_downloads, with_image_volumes
 from ..module_utils._cluster.spec.vm import vm_options
 from ..module_utils._netboot.machines import uninstalled_machines
+from .inventory import take_machines
 from .run import Refusal, Run, refuse
-from .tags import tag_hosts
 
 IMAGE_SECONDS = 1800
 VM_SECONDS = 900
@@ -39,9 +38,7 @@ def provision(run: Run) -> None:
         options = {"concurrency": CONCURRENCY, "wait_timeout": VM_SECONDS, "fail": False}
         result = run.proxmox("proxmox_vms", cluster=run.cluster, vms=vms, **options)
     run.note_change(result)
-    new = [host["name"] for host in hosts if in_inventory(host) and not host["exists"]]
-    taken = [name for name in new if not run.state["inventory"][name]["silence"]]
-    tag_hosts(run, dict.fromkeys(taken, "ready"))
+    taken = take_machines(run, hosts)
     run.state["outcomes"] = result["results"] + [{"name": name, "action": "added"} for name in taken]
     running = [host for host in hosts if host["name"] not in result["failed_vms"]]
     run.state["to_install"] = uninstalled_machines(running, result["vms"], again)

@@ -43,7 +43,7 @@ OPERATIONS = {
 }
 SCRIPT = """umask 077; {values}
 text() {{ base64 -w0 $name.$1 2>/dev/null; }}
-holds() {{ grep -qsF "\"$nonce\"" $name.lock; }}
+holds() {{ [ -n "$nonce" ] && grep -qsF "$nonce" $name.lock; }}
 put() {{ echo $new | base64 -d >$name.new && sync $name.new && mv $name.new $name.$1 && sync .; }}
 [ $operation != take ] || mkdir -p $folder
 cd $folder 2>/dev/null || {{ echo "slipway:::0"; exit; }}
@@ -62,7 +62,7 @@ def socket_path(folder: str, server: str) -> Path:
 def operate(shell: Shell, cluster: str, request: Mapping[str, Any]) -> dict[str, Any]:
     """Do one of OPERATIONS on the server. Returns its lock, record and seen (the lock as it stands there), or error."""
     values = {
-        "folder": FOLDER, "name": cluster, "operation": request["operation"], "nonce": request.get("nonce", "-"),
+        "folder": FOLDER, "name": cluster, "operation": request["operation"], "nonce": request["nonce"],
         "seen": request.get("seen", ""), "new": base64.b64encode(json.dumps(request.get("new")).encode()).decode(),
     }  # fmt: skip
     assigned = " ".join(f"{name}={shlex.quote(value)}" for name, value in values.items())

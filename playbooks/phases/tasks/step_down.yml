@@ -4,4 +4,4 @@
   ansible.builtin.include_role:
     name: slipway.cluster.loadbalancer
     tasks_from: step_down
-  when: slipway_hands_over
+  when: slipway_hands_over | default(false) # a node whose machine is gone was told nothing

@@ -23,6 +23,8 @@ Machine = Mapping[str, Any]
 Machines = Mapping[str, Machine]
 Record = Mapping[str, Any]
 SSH = "Failed to connect to the host via ssh: "
+# The verbs that show or end whatever has gone wrong with a member.
+ANY_STATE = ("delete_host", "destroy", "status")
 
 
 def listed_roles(groups: Mapping[str, Collection[str]], spec: Spec) -> dict[str, list[str]]:
@@ -35,8 +37,8 @@ def listed_roles(groups: Mapping[str, Collection[str]], spec: Spec) -> dict[str,
 
 
 def remembered(record: Record) -> dict[str, dict[str, str]]:
-    """role, state, address and prefix by machine. Each is one text in the record, which has little room."""
-    keys = ("role", "state", "address", "prefix")
+    """role, state, address, prefix and way_out by machine. Each is one text in the record, which has little room."""
+    keys = ("role", "state", "address", "prefix", "way_out")
     return {name: dict(zip(keys, text.split())) for name, text in (record.get("machines") or {}).items()}
 
 
@@ -47,7 +49,10 @@ def remembered_servers(record: Record) -> list[str]:
 
 def remembering(record: Record, machines: Machines, states: Mapping[str, str]) -> dict[str, Any]:
     """Values for the record that give machines these states."""
-    new = {name: "{role} {0} {address} {prefix}".format(state, **machines[name]) for name, state in states.items()}
+    new = {
+        name: "{role} {0} {address} {prefix} {way_out:d}".format(state, **machines[name])
+        for name, state in states.items()
+    }
     return {"machines": {**(record.get("machines") or {}), **new}}
 
 
@@ -65,7 +70,8 @@ def with_look(name: str, machine: Machine, look: Mapping[str, Any], record: Reco
     if "claim" not in look:
         why = str(look.get("module_stderr") or look.get("msg") or "no answer").rpartition(SSH)[2]
         address = joined or machine["address"] or (machine["host"] if parse_address(machine["host"]) else None)
-        return {**machine, "address": address, "prefix": known.get("prefix"), "silence": " ".join(why.split())}
+        card = {"address": address, "prefix": known.get("prefix"), "way_out": known.get("way_out") != "0"}
+        return {**machine, **card, "silence": " ".join(why.split())}
     own = [each for each in look["addresses"] if parse_address(each["address"]) != parse_address(vip)]
     cidr, cidr6 = (parse_network(spec["network"][key]) for key in ("cidr", "cidr6"))
     choices = (
@@ -78,8 +84,10 @@ def with_look(name: str, machine: Machine, look: Mapping[str, Any], record: Reco
     )
     chosen = next((found[0] for found in choices if found), {})
     second = next((each["address"] for each in own if cidr6 and is_in(each["address"], cidr6)), None)
-    facts = {key: look[key] for key in ("claim", "addresses", "occupants", "daemons", "vip_answers")}
-    return {**machine, **facts, **chosen, "address6": second, "wished": machine["address"], "joined": joined}
+    facts = {key: look[key] for key in ("claim", "addresses", "occupants", "daemons", "is_holder", "vip_answers")}
+    # A member keeps its address in the plan, so that it can be deleted when it has lost that.
+    addresses = {"address": joined or chosen.get("address"), "found": chosen.get("address"), "address6": second}
+    return {**machine, **facts, "prefix": None, "way_out": True, **chosen, **addresses, "wished": machine["address"]}
 
 
 def _is_near(vip: str | None, address: Mapping[str, Any]) -> bool:
@@ -87,10 +95,10 @@ def _is_near(vip: str | None, address: Mapping[str, Any]) -> bool:
     return bool(network and is_in(vip or "", network))
 
 
-def cluster_id(machines: Machines, record: Record, cluster: str) -> str:
-    """What tells this cluster from another one of its name; empty for a new one."""
-    claims = [each["claim"] for each in machines.values() if each["claim"].get("cluster") == cluster]
-    return record.get("id") or next((claim["id"] for claim in claims), "")
+def cluster_id(machines: Machines, record: Record, spec: Spec) -> str:
+    """What tells this cluster from another one of its name; empty for a new one. An agent alone doesn't vouch."""
+    claims = [each["claim"] for each in machines.values() if each["role"] == "server" or spec["bootstrap"]]
+    return record.get("id") or next((claim["id"] for claim in claims if claim.get("cluster") == spec["cluster"]), "")
 
 
 def is_foreign(name: str, machine: Machine, cluster: str) -> bool:
@@ -98,9 +106,18 @@ def is_foreign(name: str, machine: Machine, cluster: str) -> bool:
     return bool(machine["occupants"] or (claim and (claim["cluster"], claim["name"]) != (cluster, name)))
 
 
-def existing_members(machines: Machines, record: Record, cluster: str) -> list[dict[str, Any]]:
-    """The machines that the cluster has taken, in the form in which Proxmox VE lists VMs."""
+def existing_members(machines: Machines, record: Record, cluster: str, takes: bool) -> list[dict[str, Any]]:
+    """The machines that the cluster has taken, in the form in which Proxmox VE lists VMs. takes: see Verb."""
     known = remembered(record)
+
+    def is_member(name: str, machine: Machine) -> bool:
+        if machine["claim"] and not is_foreign(name, machine, cluster):
+            return True
+        if name in known:
+            return takes or known[name]["state"] != "ready"
+        # With all servers away nobody has the record, and that is not "no cluster".
+        return bool(machine["silence"]) and not record and not takes
+
     return [
         {
             "name": name, "role": each["role"], "class": f"inventory_{each['role']}", "boot": FROM_INVENTORY,
@@ -109,7 +126,7 @@ def existing_members(machines: Machines, record: Record, cluster: str) -> list[d
             "status": "silent" if each["silence"] else "running", "metal": True, "vmid": None,
         }
         for name, each in machines.items()
-        if name in known or (each["claim"] and not is_foreign(name, each, cluster))
+        if is_member(name, each)
     ]  # fmt: skip
 
 
@@ -121,18 +138,24 @@ def inventory_errors(machines: Machines, record: Record, spec: Spec, verb: str, 
         found += _naming(name, machine, known.get(name, {}))
         # One that is no member is in no other verb's way.
         if takes or name in known or machine["claim"]:
-            found += _owner(name, machine, cluster, cluster_id(machines, record, cluster))
-            found += _addresses(name, machine, spec)
+            found += _owner(name, machine, cluster, cluster_id(machines, record, spec))
+            found += _addresses(name, machine, spec) if verb not in ANY_STATE else ()
         # plan shows a dead member, as status does.
         is_needed = takes and known.get(name, {}).get("state") not in (MEMBER_STATES if verb == "plan" else SET_ASIDE)
         named = spec["target_hosts"] if verb == "join_host" else spec["limit"] or [name]
         if machine["silence"] and (
             verb == "destroy" or (is_needed and {name, ROLE_GROUPS[machine["role"]]} & {*named})
         ):
-            found.append(problem(name, f"it can't be reached: {machine['silence']}", _way_in(name, machine, known)))
+            found.append(
+                problem(
+                    name,
+                    f"it can't be reached: {machine['silence']}",
+                    _way_in(name, machine, name in known and verb != "destroy"),
+                )
+            )
     if takes:
         found += _new_cluster(machines, known, spec, verb)
-    if verb not in ("delete_host", "destroy", "status"):
+    if verb not in ANY_STATE:
         for name, each in known.items():
             if each["state"] in MEMBER_STATES and name not in (*machines, *spec["restore_without"]):
                 fix = (
@@ -165,20 +188,22 @@ def _owner(name: str, machine: Machine, cluster: str, identity: str) -> Iterator
         if claim["cluster"] == cluster:
             whose = f"{'a' if claim['id'] == identity else 'another'} cluster {cluster}, by another inventory"
         fix = "take it out there with delete_host or destroy; hosts and clusters can't be renamed"
+        if claim["cluster"] == cluster and not identity:
+            fix += ". If it is this cluster, and all its servers were installed anew, set slipway_bootstrap=true"
         yield problem(name, f"it is the host {claim['name']} of {whose}", fix)
 
 
 def _addresses(name: str, machine: Machine, spec: Spec) -> Iterator[Problem]:
     if machine["silence"]:
         return
-    vip, address = spec["endpoint"]["vip"], parse_address(machine["address"])
+    vip, address = spec["endpoint"]["vip"], parse_address(machine["found"])
     has = ", ".join(f"{each['address']}/{each['prefix']} on {each['interface']}" for each in machine["addresses"])
     if not machine.get("interface") or (machine["wished"] and parse_address(machine["wished"]) != address):
         words = f"it has {has or 'no address'}, not {machine['wished'] or 'one for the cluster'}"
         yield problem(f"{name}: slipway_address", words, "give it that address, or name one that it has")
-    elif machine["joined"] and parse_address(machine["joined"]) != address:
-        words = f"it has joined with {machine['joined']}, and would use {address} now"
-        yield problem(name, words, "give it its old address back, by a reservation where DHCP hands them out")
+    elif parse_address(machine["address"]) != address:
+        words = f"it has joined with {machine['address']}, and would use {address} now"
+        yield problem(name, words, "give it its old address back, by a reservation in DHCP; or delete_host, then site")
     if vip and machine["role"] == HOLDERS.get(spec["endpoint"]["mode"]):
         if machine.get("interface") and not _is_near(vip, machine):
             words = f"{vip} is not in the network of {name}, which has {has} and uses {address}"
@@ -192,13 +217,13 @@ def _addresses(name: str, machine: Machine, spec: Spec) -> Iterator[Problem]:
                 yield problem(name, f"the virtual address needs {daemon}, and {path} is somebody else's", fix)
 
 
-def _way_in(name: str, machine: Machine, known: Collection[str]) -> str:
+def _way_in(name: str, machine: Machine, is_member: bool) -> str:
     if "IDENTIFICATION HAS CHANGED" in machine["silence"]:
         return f"if it was installed anew, remove its old key: ssh-keygen -R {machine['host']}"
     if "Host key verification failed" in machine["silence"]:
         accept = """-e '{"slipway_ssh": {"host_key_source": "accept_new"}}'"""
         return f"log in once with ssh and compare its key, or trust it at first sight: {accept}"
-    gone = "delete_host takes it out of the cluster" if name in known else "take it out of the inventory"
+    gone = "delete_host takes it out of the cluster" if is_member else "take it out of the inventory"
     return f"see that it is on and that `ansible {name} --become -m ping` works; if it is gone for good, {gone}"
 
 

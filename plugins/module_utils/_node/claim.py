@@ -50,10 +50,13 @@ def find_occupants(machine: Machine) -> Iterator[str]:
 def find_daemons(machine: Machine) -> dict[str, str]:
     """Configurations of keepalived and haproxy that somebody else has put to use, by daemon."""
     used = re.compile(r"^\s*(vrrp_instance|virtual_server|frontend|listen|include)\b", re.MULTILINE)
+    units = host.show_units(machine.run, loadbalancer.CONFIGS)
     return {
         daemon: path
         for daemon, path in loadbalancer.CONFIGS.items()
         if used.search(machine.read(path)) and not machine.path(loadbalancer.UNITS[daemon]).exists()
+        # Some packages bring an example that nobody has switched on.
+        if any(units.get(daemon, {}).get(key) for key in ("running", "enabled"))
     }
 
 
@@ -80,6 +83,7 @@ def describe(machine: Machine, virtual: str) -> dict[str, Any]:
         "addresses": addresses,
         "occupants": [] if claim else list(find_occupants(machine)),
         "daemons": find_daemons(machine),
+        "is_holder": machine.path(loadbalancer.WATCH_UNIT).exists(),
         "vip_answers": sorted(vip.ask(card, [virtual], *vip.PACE)[virtual]) if card else [],
     }
 

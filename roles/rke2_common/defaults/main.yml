@@ -9,5 +9,6 @@ rke2_common_is_server: false
 rke2_common_address: ''
 rke2_common_drain_timeout: 300
 rke2_common_drain_force: false
+rke2_common_uninstall: true
 rke2_common_upgrade: false
 rke2_common_images: []

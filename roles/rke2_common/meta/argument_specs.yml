@@ -116,6 +116,10 @@ argument_specs:
         description: Address of the machine; a Ready node of this name at another one is somebody else, and is left alone.
         type: str
         default: ''
+      rke2_common_uninstall:
+        description: Whether RKE2 is taken off the machine, too; V(false) where only its node is known.
+        type: bool
+        default: true
       rke2_common_drain_timeout:
         description: Seconds that the drain may take.
         type: int

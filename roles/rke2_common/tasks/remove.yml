@@ -101,6 +101,7 @@
 
 - name: Take RKE2 off the machine
   ansible.builtin.import_tasks: uninstall.yml
+  when: rke2_common_uninstall
 
 - name: Delete the node and its password, and see that they are gone
   slipway.cluster.rke2_member:

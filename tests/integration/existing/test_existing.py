@@ -141,7 +141,9 @@ def test_an_upgrade_and_reboots_hand_the_address_over(home):
     with Client(home.lab) as traffic:
         home.kill("upgrade", "Stop keepalived", DICE.uniform(2, 12))
         home.run("upgrade")
-        home.run("reboot", limit=home.holder())
+        holder = home.holder()
+        home.kill("reboot", "Stop keepalived", DICE.uniform(0, 8), limit=holder)
+        home.run("reboot", limit=holder)
     print(traffic.result)
     assert traffic.result["lost"] == []
     assert traffic.result["reads"]["longest_gap_ms"] < 15_000
@@ -154,9 +156,11 @@ def test_a_backup_is_restored_also_when_that_is_killed(home):
     identity, key = pyrage.x25519.Identity.generate(), home.lab.work / "key.txt"
     key.write_text(str(identity))
     home.lab.kubectl_text("create", "configmap", "kept")
-    home.run("backup", backup_dir=str(home.lab.work), backup_recipients=[str(identity.to_public())])
+    wish = {"backup_dir": str(home.lab.work), "backup_recipients": [str(identity.to_public())]}
+    home.kill("backup", "PLAY [Back up]", DICE.uniform(0, 3), **wish)
+    home.run("backup", **wish)
     home.lab.kubectl_text("delete", "configmap", "kept")
-    (file,) = home.lab.work.glob("*.age")
+    file = max(home.lab.work.glob("*.age"))
     wish = {"restore_from": str(file), "backup_key_file": str(key), "confirm": "home"}
     home.kill("restore", "PLAY [Restore to one server]", DICE.uniform(0, 15), **wish)
     assert "has begun and not ended" in home.run("site", well=False).output
@@ -168,7 +172,7 @@ def test_a_backup_is_restored_also_when_that_is_killed(home):
 @pytest.mark.long
 def test_published_ports_and_own_front_ends_answer_on_the_address(home):
     home.lab.on("pc4", "sudo systemd-run --collect --unit page python3 -m http.server --directory /etc 8080")
-    own = "frontend hello\n    bind :8081\n    mode http\n    http-request return status 200 content-type text/plain string hi"
+    own = "frontend hello\n bind :8081\n mode http\n http-request return status 200 content-type text/plain string hi"
     home.variables["slipway_loadbalancer"] = {"publish": {"8080": 8080}, "frontends": own}
     home.run("site")
     assert (
@@ -204,6 +208,7 @@ def test_the_address_goes_to_a_load_balancer_and_back(home):
 def test_repair_restarts_an_agent_and_says_that_a_dead_server_needs_a_person(home):
     home.lab.on("pc4", "sudo systemctl stop rke2-agent")
     wait_for(lambda: home.ready() == SERVERS, 90, "pc4 is NotReady")
+    home.kill("repair", "PLAY [Bring them back]", DICE.uniform(0, 4), target_hosts="pc4")
     home.run("repair", target_hosts="pc4")
     assert home.ready() == NODES
     home.lab.call("kill", "mini3")
@@ -232,6 +237,15 @@ def test_a_deleted_server_is_left_as_it_was(home):
     del home.group("rke2_server")[holder]
     assert home.lab.voters() == 2
     assert "home: healthy" in home.run("status").output
+
+
+@pytest.mark.long
+def test_a_member_whose_line_is_gone_leaves_the_cluster_and_its_machine_is_not_touched(home):
+    agent = home.group("rke2_agent").pop("pc4")
+    assert "pc4 is not in the inventory, so it was not cleaned" in home.delete("pc4").output
+    assert "pc4" not in home.ready()
+    assert home.lab.on("pc4", "ls /usr/local/bin/rke2")
+    home.group("rke2_agent")["pc4"] = agent
 
 
 def test_destroy_leaves_all_machines_as_they_were(home):

@@ -6,8 +6,8 @@ import datetime
 import threading
 
 import pytest
-from ansible_collections.slipway.cluster.plugins.module_utils._common.tags import with_family
 from ansible_collections.slipway.cluster.plugins.module_utils._common import record as common_record
+from ansible_collections.slipway.cluster.plugins.module_utils._common.tags import with_family
 from ansible_collections.slipway.cluster.plugins.module_utils._proxmox import run_lock as record
 from ansible_collections.slipway.cluster.plugins.module_utils._proxmox.api.client import Client, Connection
 from ansible_collections.slipway.cluster.plugins.module_utils._proxmox.vm.lifecycle_tags import change_tags

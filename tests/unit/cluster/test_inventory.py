@@ -60,7 +60,7 @@ class Home:
 
     def options(self, name: str) -> dict:
         spec = public(self.given)
-        hosts = plan_machines(spec, inventory.existing_members(self.machines, self.record, "home"))
+        hosts = plan_machines(spec, inventory.existing_members(self.machines, self.record, "home", takes=True))
         state = {"hosts": hosts, "record": self.record, "connected": list(self.listed), "was_joined": True}
         return host_variables(next(host for host in hosts if host["name"] == name), spec, state)
 
@@ -78,7 +78,11 @@ def test_a_name_and_a_virtual_address_are_enough():
 def test_a_machine_with_two_cards_uses_that_of_the_virtual_address_also_for_pods():
     home = Home()
     home.listed["mini1"]["host"] = "198.51.100.21"
-    home.looks["mini1"]["addresses"] = [card("198.51.100.21/24"), card(f"{VIP}/25", False), card("192.0.2.21/25", False)]
+    home.looks["mini1"]["addresses"] = [
+        card("198.51.100.21/24"),
+        card(f"{VIP}/25", False),
+        card("192.0.2.21/25", False),
+    ]
     options = home.options("mini1")
     assert (options["rke2_server_node_ip"], options["loadbalancer_vip_prefix"]) == ("192.0.2.21", 25)
     assert r"192\.0\.2\." in chart_values(normalise(home.given))["rke2-canal"]["flannel"]["regexIface"]
@@ -108,7 +112,10 @@ def test_own_variables_are_used_checked_and_keep_their_secrets():
     power = {"driver": "ipmi", "address": "bmc.example.com", "user": "me", "password": "very-secret"}
     home.listed["pc4"] |= {"labels": {"a": "b"}, "rke2_config": {"debug": True}, "power": power}
     assert home.errors() == []
-    assert (home.options("pc4")["rke2_agent_labels"], home.options("pc4")["rke2_agent_config"]) == ({"a": "b"}, {"debug": True})
+    assert (home.options("pc4")["rke2_agent_labels"], home.options("pc4")["rke2_agent_config"]) == (
+        {"a": "b"},
+        {"debug": True},
+    )
     assert "very-secret" not in str(public({**home.given, "slipway_power": power}))
     home.listed["pc4"] |= {"rke2_config": {"cni": "calico"}, "power": {"driver": "ipmi"}}
     assert {each.split(":")[1].strip() for each in home.errors()} >= {"slipway_rke2_config.cni", "slipway_power.user"}
@@ -137,6 +144,8 @@ def joined(change):
         (lambda home: home.listed["pc4"].update(roles=["server", "agent"]), "in the groups rke2_server and rke2_agent"),
         (lambda home: home.listed["pc4"].update(address="192.0.2.99"), "on eth0, not 192.0.2.99"),
         (lambda home: home.variables.pop("slipway_endpoint"), "no address that outlives a server"),
+        (lambda home: home.looks["pc4"].update(claim=claim("pc4")), "of another cluster home, by another inventory"),
+        (lambda home: home.listed["pc4"].update(variables=["slipway_labels", "slipway_rke2"]), "slipway_rke2: a host"),
         (joined(lambda home: home.looks["pc4"].update(claim=claim("pc4", identity="2"))), "of another cluster home"),
         (joined(lambda home: home.listed.pop("pc4")), "home has this agent, and the inventory doesn't"),
         (joined(lambda home: home.listed["mini3"].update(role="agent")), "has joined as server"),
@@ -169,3 +178,29 @@ def test_declared_hosts_that_the_inventory_lists_as_well_stay_declared():
     spec = normalise({**HOME, "slipway_classes": {"agent": {"role": "agent"}}, "slipway_hosts": {"metal1": {}}})
     groups = {"rke2_agent": ["home-agent1", "metal1", "pc10", "pc4"], "web": ["www"]}
     assert list(inventory.listed_roles(groups, spec)) == ["pc4", "pc10"]
+
+
+def test_a_member_that_has_lost_its_address_can_be_shown_and_deleted():
+    home = Home()
+    home.join()
+    home.looks["mini3"]["addresses"] = [card("192.0.2.99/24")]
+    assert home.errors("status") == home.errors("delete_host") == home.errors("destroy") == []
+    assert home.options("mini3")["rke2_server_node_ip"] == "192.0.2.23"
+
+
+def test_pods_keep_their_card_while_the_machine_with_two_is_dead():
+    home = Home()
+    home.looks["mini1"]["addresses"] = [card("198.51.100.21/24"), card("192.0.2.21/24", False)]
+    home.join()
+    alive = chart_values(normalise(home.given))
+    home.looks["mini1"] = {"msg": "No route to host"}
+    assert chart_values(normalise(home.given)) == alive != {}
+
+
+def test_all_servers_away_is_not_no_cluster_and_a_machine_that_never_joined_is_not_rebooted():
+    home = Home()
+    home.record = inventory.remembering({}, home.machines, {"pc4": "ready"})
+    assert inventory.existing_members(home.machines, home.record, "home", takes=False) == []
+    home.record, home.looks = {}, {name: {"msg": "No route to host"} for name in home.looks}
+    found = inventory.existing_members(home.machines, {}, "home", takes=False)
+    assert [(each["state"], each["status"]) for each in found] == [("joined", "silent")] * 4

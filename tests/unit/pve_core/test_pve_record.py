@@ -6,9 +6,9 @@ import datetime
 import os
 
 import pytest
+from ansible_collections.slipway.cluster.plugins.module_utils._common import record as r
 from ansible_collections.slipway.cluster.plugins.module_utils._common.errors import Refused
 from ansible_collections.slipway.cluster.plugins.module_utils._proxmox import run_lock
-from ansible_collections.slipway.cluster.plugins.module_utils._common import record as r
 
 HERE = r.Controller("control1", "boot-1", "pid:[1]", 100, 5000)
 NOW = datetime.datetime(2026, 1, 1, 12, 0, 0, tzinfo=datetime.timezone.utc)

@@ -22,7 +22,7 @@ from ansible_collections.slipway.cluster.plugins.plugin_utils.stores import Serv
 
 
 def members(names: str) -> dict:
-    return {"machines": {name: "server joined 192.0.2.21 24" for name in names}}
+    return {"machines": dict.fromkeys(names, "server joined 192.0.2.21 24")}
 
 
 class Servers:

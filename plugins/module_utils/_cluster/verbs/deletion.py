@@ -61,6 +61,8 @@ def deletion_plan(
         variables = _variables(host, role, removers, wish)
         if name in sharing:
             variables.update(loadbalancer_vip=wish["endpoint"]["vip"], loadbalancer_peers=reached)
+        if name not in known:
+            variables["rke2_common_uninstall"] = False  # whatever answers to that name now is somebody else's
         if not in_inventory(host):
             variables["ansible_host"] = host["address"] or name
         leaving.append({"name": name, "groups": groups, "variables": variables})

@@ -32,7 +32,7 @@ class Verb:
 VERBS = {
     "site": Verb(creates=True, builds=True, installs=True, takes=True, choose=choice.purged_hosts),
     "provision": Verb(creates=True, builds=True, takes=True),
-    "configure": Verb(creates=True, installs=True, works_offline=True),
+    "configure": Verb(creates=True, installs=True, takes=True, works_offline=True),
     "add_host": Verb(creates=True, builds=True, choose=choice.added_hosts, scope=scope.new_hosts),
     "join_host": Verb(installs=True, takes=True, choose=choice.joining_hosts, scope=scope.joining_hosts),
     "delete_host": Verb(choose=choice.deleted_hosts, scope=scope.leaving_hosts),
