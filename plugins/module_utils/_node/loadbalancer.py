@@ -4,10 +4,12 @@
 from __future__ import annotations
 
 import hashlib
+import re
+import time
 from collections.abc import Mapping
 
 from . import vip
-from .settings import Machine
+from .settings import Machine, SettingsError
 
 CONFIGS = {"haproxy": "/etc/haproxy/haproxy.cfg", "keepalived": "/etc/keepalived/keepalived.conf"}
 UNITS = {daemon: f"/etc/systemd/system/{daemon}.service.d/slipway.conf" for daemon in CONFIGS}
@@ -80,6 +82,24 @@ def load(machine: Machine, daemon: str, config: str, unit: str | None) -> None:
         machine.changes.append("restart keepalived")
     elif not loaded("config", config):
         machine.do(f"reload {daemon}", "systemctl", "reload", f"{daemon}.service")
+        if daemon == "haproxy" and not machine.check:
+            wait_for_ports(machine, config)
+
+
+def wait_for_ports(machine: Machine, config: str, seconds: float = 10) -> None:
+    """A reload that can't have a port ends well all the same, and haproxy goes on with its old configuration."""
+    wanted, deadline = set(re.findall(r"^\s*bind\s+\S*:(\d+)(?=\s|$)", config, re.M)), time.monotonic() + seconds
+    while wanted:
+        wanted -= set(re.findall(r':(\d+)\s.*"haproxy"', machine.run(["ss", "-Hltnp"])[1]))
+        if wanted and time.monotonic() > deadline:
+            machine.path(f"{vip.RUN}/haproxy.config").unlink(missing_ok=True)  # so that the next run tries again
+            log = machine.run(["journalctl", "--unit", "haproxy", "--lines", "30", "--output", "cat"])[1]
+            why = next((line for line in reversed(log.splitlines()) if "cannot bind" in line), "see its journal")
+            raise SettingsError(
+                f"haproxy doesn't listen on port {', '.join(sorted(wanted))}, and goes on as it was: {why}. Choose "
+                "another port, or free that one."
+            )
+        time.sleep(0.1 if wanted else 0)
 
 
 def complaint(machine: Machine, daemon: str, path: str) -> str:

@@ -28,7 +28,9 @@
       {{ __loadbalancer_seen.results | selectattr('able', 'defined') | selectattr('able') | map(attribute='item.name') | list }}
 
 - name: Hand the virtual address over
-  when: __loadbalancer_seen.results | selectattr('item.name', 'eq', inventory_hostname) | selectattr('configured', 'true') | length > 0
+  when: >-
+    __loadbalancer_seen.results | selectattr('item.name', 'eq', inventory_hostname)
+    | selectattr('configured', 'defined') | selectattr('configured') | list | length > 0
   vars: *seen
   block:
     - name: Stop keepalived

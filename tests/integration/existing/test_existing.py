@@ -172,13 +172,16 @@ def test_a_backup_is_restored_also_when_that_is_killed(home):
 @pytest.mark.long
 def test_published_ports_and_own_front_ends_answer_on_the_address(home):
     home.lab.on("pc4", "sudo systemd-run --collect --unit page python3 -m http.server --directory /etc 8080")
-    own = "frontend hello\n bind :8081\n mode http\n http-request return status 200 content-type text/plain string hi"
+    own = "frontend hello\n bind :8090\n mode http\n http-request return status 200 content-type text/plain string hi"
+    told = home.run("site", well=False, loadbalancer={"frontends": own.replace("8090", "22")}).output
+    assert "haproxy doesn't listen on port 22" in told
+    assert "Address already in use" in told
     home.variables["slipway_loadbalancer"] = {"publish": {"8080": 8080}, "frontends": own}
     home.run("site")
     assert (
         home.lab.inside("curl", "-sSf", "--retry", "5", "--retry-all-errors", f"http://{VIP}:8080/hostname") == "pc4\n"
     )
-    assert home.lab.inside("curl", "-sSf", f"http://{VIP}:8081/") == "hi"
+    assert home.lab.inside("curl", "-sSf", f"http://{VIP}:8090/") == "hi"
     del home.variables["slipway_loadbalancer"]
     home.lab.on("pc4", "sudo systemctl stop page")
 
