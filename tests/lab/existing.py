@@ -43,7 +43,7 @@ class Machines:
     def start(self, name: str, address: str) -> None:
         """Switch a machine on, a new one if there is none; its owner has logged in before."""
         self.lab.call("direct", name, "--address", address, quiet=True)
-        key = self.lab.on(name, "cloud-init status --wait >/dev/null; cat /etc/ssh/ssh_host_ed25519_key.pub")
+        key = self.lab.on(name, "cat /etc/ssh/ssh_host_ed25519_key.pub")
         self.known_hosts.write_text(f"{self.known_hosts.read_text()}{address} {key}")
         self.started.append(name)
 

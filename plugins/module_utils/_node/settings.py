@@ -102,6 +102,7 @@ class Machine:
         if self.check:
             return True
         if text is None:
+            self._keep_original(path, "", [])
             target.unlink()
             return True
         folders = [folder for folder in reversed(target.parents) if not folder.exists()]
@@ -117,20 +118,21 @@ class Machine:
         if wrong:
             new.unlink()
             raise SettingsError(f"Unable to write {path}: {wrong}")
-        if self.path(CLAIM).exists():
-            self._keep_original(path, text, folders)
+        self._keep_original(path, text, folders)
         new.replace(target)
         return True
 
     def _keep_original(self, path: str, text: str, folders: list[Path]) -> None:
         """Note how to undo a write. A file that somebody has edited since the last one counts as theirs."""
+        if not self.path(CLAIM).exists():
+            return
         originals, target, before = json.loads(self.read(ORIGINALS) or "{}"), self.path(path), self.read(path)
         was = originals.get(path)
         if not was or host.digest(before) != was["written"]:
             there = target.exists() and not (was and was["text"] is None)
             was = {"text": before if there else None, "mode": stat.S_IMODE(target.stat().st_mode) if there else None}
-            was["folders"] = [f"/{folder.relative_to(self.root)}" for folder in folders]
-        originals[path] = {**was, "written": host.digest(text)}
+        made = {*originals.get(path, {}).get("folders", ()), *(f"/{each.relative_to(self.root)}" for each in folders)}
+        originals[path] = {**was, "folders": sorted(made), "written": host.digest(text)}
         host.replace(self.path(ORIGINALS), json.dumps(originals).encode())
 
     def units(self, *names: str) -> dict[str, dict[str, str]]:

@@ -25,7 +25,7 @@ def files(machine: Machine) -> dict:
 def test_all_files_are_as_before_however_often_they_were_written(machine):
     before = files(machine)
     claim.claim_machine(machine, OURS)
-    for text in ("one", "two"):
+    for text in ("one", None, "two"):
         machine.write("/etc/fstab", text)
         machine.write("/etc/new.d/deep/slipway.conf", text)
     claim.release_machine(machine, OURS)
