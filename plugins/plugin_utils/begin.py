@@ -55,6 +55,7 @@ def begin(run: Run, verb: str) -> None:
         "announcement": "",
         "boot_entries": [],
         "telling": [],
+        "connected": [],
     }
     note_phase(run, "begin")
     list_machines(run)
