@@ -234,7 +234,10 @@ def plan_verification(run: Run) -> None:
             f"Members of {run.cluster} that do not run: {', '.join(off)}. Run site, which starts them, or"
             " delete_host, which takes them out."
         )
-    server = next((name for name in [_cluster_view(run)[0], *members["server"]] if name in members["server"]), "")
+    # The same one in each run, also one that has just joined: each server's kubeconfig has a key of its own.
+    views = run.registered("slipway__members")
+    well = [name for name in members["server"] if views.get(name, {}).get("available") or name in run.state["targets"]]
+    server = next(iter([*well, *members["server"]]), "")
     if server:
         expected = {"servers": members["server"], "agents": members["agent"]}
         run.tell({server: told_host(["slipway_verifier"], slipway_expected=expected)})
