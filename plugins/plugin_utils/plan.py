@@ -231,8 +231,8 @@ def plan_verification(run: Run) -> None:
     off = [host["name"] for host in limited if host["name"] not in run.connected]
     if run.state["verb"] == "verify" and off:
         raise Refusal(
-            f"Members of {run.cluster} that do not run: {', '.join(off)}. Run site, which starts them, or"
-            " delete_host, which takes them out."
+            f"Members of {run.cluster} that do not run: {', '.join(off)}. Switch them on (site does that for VMs), or"
+            " take them out with delete_host."
         )
     # The same one in each run, also one that has just joined: each server's kubeconfig has a key of its own.
     views = run.registered("slipway__members")

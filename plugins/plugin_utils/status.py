@@ -19,7 +19,7 @@ from .run import Run, real_path
 
 def look_outside(run: Run) -> None:
     """Ask Proxmox VE, the end point and the servers, without credentials for the cluster."""
-    asks = not run.state["silence"] and not run.state["offline"]
+    asks = not run.state["silence"] and not run.state["offline"] and (run.has_proxmox or bool(run.state["relays"]))
     found: dict[str, Any] = {"record": {}, "vms": {}}
     if asks:
         found["record"] = run.store.read()

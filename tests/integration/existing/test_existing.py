@@ -27,6 +27,12 @@ sha256sum /etc/fstab; ip -o address | cut -d" " -f2-7; nft list ruleset | grep -
 findmnt -rn -o TARGET | grep -E "kubelet/|k3s|netns/"; pgrep -l "kube|containerd|etcd|rke2|keepalived|haproxy"
 ' 2>/dev/null; true"""
 
+SWITCH = """case $1 in
+on) nsenter --net=/proc/1/ns/net {lab} direct pc4 --address 192.0.2.41 ;;
+off) {lab} kill pc4 ;;
+status) {lab} status | grep -q 'pc4 .*runs' && echo on || echo off ;;
+esac"""
+
 
 @pytest.fixture(scope="module")
 def home():
@@ -208,10 +214,18 @@ def test_the_address_goes_to_a_load_balancer_and_back(home):
 
 
 @pytest.mark.long
-def test_repair_restarts_an_agent_and_says_that_a_dead_server_needs_a_person(home):
+def test_repair_restarts_and_switches_an_agent_and_says_that_a_dead_server_needs_a_person(home):
     home.lab.on("pc4", "sudo systemctl stop rke2-agent")
     wait_for(lambda: home.ready() == SERVERS, 90, "pc4 is NotReady")
     home.kill("repair", "PLAY [Bring them back]", DICE.uniform(0, 4), target_hosts="pc4")
+    home.run("repair", target_hosts="pc4")
+    assert home.ready() == NODES
+    lab, power = home.lab.command()[0], home.lab.work / "power"
+    power.write_text(SWITCH.format(lab=lab))
+    commands = {f"{each}_command": f"sh {power} {each}" for each in ("on", "off", "status")}
+    home.group("rke2_agent")["pc4"]["slipway_power"] = {"driver": "command", **commands}
+    home.lab.call("kill", "pc4")
+    wait_for(lambda: home.ready() == SERVERS, 90, "pc4 is NotReady")
     home.run("repair", target_hosts="pc4")
     assert home.ready() == NODES
     home.lab.call("kill", "mini3")

@@ -61,6 +61,8 @@ def clone(request: Request) -> Any:
             target = None
         elif storage_id and not cluster.storage(str(storage_id)).available(str(target)):
             raise die(f"storage '{storage_id}' is not available on node '{target}'")
+        elif storage_id and not cluster.storage(str(storage_id)).shared:
+            raise die(f"can't clone to non-shared storage '{storage_id}'")
     cluster.check_quorum()
 
     with cluster.vm_flock(vmid, 1):

@@ -86,6 +86,7 @@ def _endpoint(looks: Looks, machines: list[Row]) -> dict[str, Any]:
     balancers = [row for row in machines if holds_vip(row, looks["spec"], looks["record"].get("record") or {})]
     said = looks["spec"]["endpoint"]
     return {
+        "mode": said["mode"],
         "url": looks["url"],
         "address": said["vip"] or (said["mode"] == "external" and said["dns"]) or "",
         "answers": bool((looks["wire"].get("endpoint") or {}).get("api")),

@@ -91,21 +91,17 @@ def _endpoint(document: Document) -> Iterator[Problem]:
     address = endpoint["address"]
     if not address or not any(row["exists"] and row["state"] == "joined" for row in document["machines"]):
         return
-    holders = [row["role"] for row in document["machines"] if "keepalived" in row["services"]]
     logs = "journalctl -u keepalived -u haproxy on the load balancers"
-    if "server" in holders:
+    if endpoint["mode"] == "servers":
         logs = "journalctl -u keepalived -u slipway-watch-api on the servers"
     if len(endpoint["holders"]) > 1:
         yield problem("trouble", "end point", f"{address} is held by {', '.join(endpoint['holders'])} at once", logs)
-    elif (
-        not endpoint["answers"]
-        and not holders
-        and not any(row["role"] == "loadbalancer" for row in document["machines"])
-    ):
+    elif not endpoint["answers"] and endpoint["mode"] == "external":
         fix = "see that your load balancer passes TCP 6443 and 9345 on to each server"
         yield problem("trouble", "end point", f"{address} is silent", fix)
     elif not endpoint["answers"]:
-        holder = f"{endpoint['holders'][0]} holds it" if endpoint["holders"] else "no load balancer holds it"
+        kind = "server" if endpoint["mode"] == "servers" else "load balancer"
+        holder = f"{endpoint['holders'][0]} holds it" if endpoint["holders"] else f"no {kind} holds it"
         known = endpoint["holders"] or endpoint["complete"]
         yield problem("trouble", "end point", f"{address} is silent" + (f", {holder}" if known else ""), logs)
 
