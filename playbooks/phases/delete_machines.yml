@@ -22,6 +22,7 @@
   hosts: "{{ groups.slipway_cleaned | default('!all') }}"
   gather_facts: false
   any_errors_fatal: true
+  max_fail_percentage: 0
   tasks:
     - name: Take RKE2 off the machine
       ansible.builtin.import_role:

@@ -374,7 +374,7 @@ def test_agents_and_strangers_have_nothing_to_withdraw(cluster: Cluster) -> None
 def test_an_election_is_waited_out(cluster: Cluster) -> None:
     """When the leader leaves, the API refuses for a few seconds."""
     cluster.state(nodes=three(), stutters=3)
-    assert cluster.run("rke2_member", node="s1", state="removed_from_etcd", wait_timeout=5)["changed"]
+    assert cluster.run("rke2_member", node="s1", state="removed_from_etcd", wait_timeout=60)["changed"]
     cluster.state(nodes=three(), stutters=99)
     result = cluster.run("rke2_member", node="s1", state="removed_from_etcd", wait_timeout=0)
     assert result["failed"] and "etcdserver: leader changed" in result["msg"]

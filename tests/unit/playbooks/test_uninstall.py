@@ -29,7 +29,7 @@ def machine(tmp_path):
     script(tmp_path / "rke2-uninstall.sh", UNINSTALL)
 
     def run(before: str, task: str, after: str = "true") -> tuple[int, str]:
-        tasks = [each for name in ("stop", "remove") for each in yaml.safe_load((TASKS / f"{name}.yml").read_text())]
+        tasks = [each for name in ("stop", "uninstall") for each in yaml.safe_load((TASKS / f"{name}.yml").read_text())]
         cmd = next(each for each in tasks if each["name"] == task)["ansible.builtin.shell"]
         host = {"uninstall": f"{tmp_path}/rke2-uninstall.sh", "binary": f"{tmp_path}/rke2"}
         environment = jinja2.Environment(autoescape=False)
