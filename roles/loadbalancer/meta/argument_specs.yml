@@ -183,7 +183,8 @@ argument_specs:
       loadbalancer_api_port: *api_port
       loadbalancer_timeout: *timeout
   absent:
-    short_description: Switch keepalived and haproxy off and remove their files; C(step_down) comes before
+    short_description: Switch keepalived and haproxy off and remove their files
+    description: Run C(step_down) before it. Daemons that this role has not set up stay as they are.
   look:
     short_description: See how a load balancer is
     description:

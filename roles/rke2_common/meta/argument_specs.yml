@@ -78,7 +78,8 @@ argument_specs:
         required: true
       rke2_common_data_dir: *data_dir
   uninstall:
-    short_description: Take RKE2, its data, mounts and interfaces off a machine, without a word to its cluster
+    short_description: Take RKE2, its data, mounts and interfaces off a machine
+    description: The cluster is not told; C(remove) does that as well. The machine may be dead.
     options:
       rke2_common_data_dir: *data_dir
   remove:
