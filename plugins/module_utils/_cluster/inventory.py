@@ -143,16 +143,10 @@ def inventory_errors(machines: Machines, record: Record, spec: Spec, verb: str, 
         # plan shows a dead member, as status does.
         is_needed = takes and known.get(name, {}).get("state") not in (MEMBER_STATES if verb == "plan" else SET_ASIDE)
         named = spec["target_hosts"] if verb == "join_host" else spec["limit"] or [name]
-        if machine["silence"] and (
-            verb == "destroy" or (is_needed and {name, ROLE_GROUPS[machine["role"]]} & {*named})
-        ):
-            found.append(
-                problem(
-                    name,
-                    f"it can't be reached: {machine['silence']}",
-                    _way_in(name, machine, name in known and verb != "destroy"),
-                )
-            )
+        is_needed = verb == "destroy" or (is_needed and bool({name, ROLE_GROUPS[machine["role"]]} & {*named}))
+        if machine["silence"] and is_needed:
+            fix = _way_in(name, machine, name in known and verb != "destroy")
+            found.append(problem(name, f"it can't be reached: {machine['silence']}", fix))
     if takes:
         found += _new_cluster(machines, known, spec, verb)
     if verb not in ANY_STATE:
