@@ -28,7 +28,7 @@ findmnt -rn -o TARGET | grep -E "kubelet/|k3s|netns/"; pgrep -l "kube|containerd
 ' 2>/dev/null; true"""
 
 SWITCH = """case $1 in
-on) nsenter --net=/proc/1/ns/net {lab} direct pc4 --address 192.0.2.41 ;;
+on) {lab} direct pc4 --address 192.0.2.41 ;;
 off) {lab} kill pc4 ;;
 status) {lab} status | grep -q 'pc4 .*runs' && echo on || echo off ;;
 esac"""

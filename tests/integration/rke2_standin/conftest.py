@@ -110,8 +110,8 @@ class Cluster:
     def kubectl(self, arguments: str, via: str = "s1") -> str:
         return self.run(via, f"{KUBECTL} {arguments}")
 
-    def apply(self, manifest: str, via: str = "s1") -> None:
-        self.run(via, f"{KUBECTL} apply -f - <<'EOF'\n{manifest}\nEOF")
+    def apply(self, manifest: str, via: str = "s1", options: str = "") -> None:
+        self.run(via, f"{KUBECTL} apply {options} -f - <<'EOF'\n{manifest}\nEOF")
 
     def find_node(self, name: str, via: str = "s1") -> dict[str, Any] | None:
         result = self.try_kubectl(f"get node {name} -o json", via)

@@ -117,7 +117,8 @@ def install(cluster: Cluster, name: str, **values: Any) -> None:
         cluster.run(machine, f"{ctr} images import --local /opt/rke2-images/{folder.name}/images.tar")
     content = base64.b64encode((folder / "chart.tgz").read_bytes()).decode()
     place = {"targetNamespace": name, "createNamespace": True}
-    cluster.apply(helm("HelmChart", name, chartContent=content, valuesContent=json.dumps(values), **place))
+    chart = helm("HelmChart", name, chartContent=content, valuesContent=json.dumps(values), **place)
+    cluster.apply(chart, options="--server-side")  # a large one doesn't fit into kubectl's annotation
     cluster.kubectl(f"-n kube-system wait --for=create job/helm-install-{name} --timeout=30s")
     cluster.kubectl(f"-n kube-system wait --for=condition=complete job/helm-install-{name} --timeout=90s")
 
@@ -153,7 +154,7 @@ spec:
 def test_traefik_leads_a_request_to_a_pod_by_its_host_name(pods: Cluster) -> None:
     """As RKE2 has it: on each node, at the node's own ports."""
     ports = {"web": {"hostPort": 80}, "websecure": {"hostPort": 443}}
-    service = {"type": "ClusterIP"}
+    service = {"spec": {"type": "ClusterIP"}}
     install(pods, "traefik", image={"tag": "v3.7.1"}, deployment={"kind": "DaemonSet"}, ports=ports, service=service)
     pods.kubectl("-n traefik rollout status daemonset/traefik --timeout=90s")
     pods.apply(INGRESS)
