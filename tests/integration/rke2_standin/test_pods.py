@@ -155,7 +155,8 @@ def test_traefik_leads_a_request_to_a_pod_by_its_host_name(pods: Cluster) -> Non
     """As RKE2 has it: on each node, at the node's own ports."""
     ports = {"web": {"hostPort": 80}, "websecure": {"hostPort": 443}}
     service = {"spec": {"type": "ClusterIP"}}
-    install(pods, "traefik", image={"tag": "v3.7.1"}, deployment={"kind": "DaemonSet"}, ports=ports, service=service)
+    values = {"image": {"tag": "v3.7.1"}, "deployment": {"kind": "DaemonSet"}, "global": {"checkNewVersion": False}}
+    install(pods, "traefik", ports=ports, service=service, **values)
     pods.kubectl("-n traefik rollout status daemonset/traefik --timeout=90s")
     pods.apply(INGRESS)
     for node in ("s1", "a1"):

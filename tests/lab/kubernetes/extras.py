@@ -30,7 +30,7 @@ def traefik(target: Path) -> None:
     programs.unpack_conda("traefik=3.7.1", target / "conda")
     loader = "ld-linux-x86-64.so.2"
     files = {"traefik": "conda/bin/traefik", f"lib64/{loader}": str(store.store_path() / "rules/lib" / loader)}
-    made = {"docker.io/traefik:v3.7.1": images.Image(["/traefik"], files, {}, {})}
+    made = {"docker.io/library/traefik:v3.7.1": images.Image(["/traefik"], files, {}, {})}
     _pack(target, "github.com/traefik/traefik-helm-chart", "41.6.0+incompatible", "traefik", made)
     shutil.rmtree(target / "conda")
 
