@@ -11,7 +11,7 @@
         manifests: "{{ rke2_server_manifests }}"
       when: slipway_machine.state == 'joined'
 
-- name: Reboot daemon
+- name: Reboot daemon and add-ons
   hosts: "{{ 'rke2_server:&slipway_connected' }}"
   gather_facts: false
   any_errors_fatal: true
@@ -29,7 +29,18 @@
       ansible.builtin.include_role:
         name: slipway.cluster.kured
         rolespec_validate: false
-        tasks_from: "{{ 'main' if slipway_kured else 'absent' }}"
+        tasks_from: "{{ 'main' if slipway_has_kured else 'absent' }}"
+
+    - name: Install the add-ons, or take them away
+      slipway.cluster.rke2_addons:
+        addons: "{{ slipway_addons.addons }}"
+        secrets: "{{ slipway_addons.secrets }}"
+        reset: "{{ slipway_addons.reset }}"
+        environment: "{{ slipway_addons.environment }}"
+      vars: {ansible_pipelining: true} # else the keys would lie in a file for a moment
+      run_once: true
+      register: addons_result
+      when: slipway_addons | length > 0
 
 - name: Automatic updates
   hosts: "{{ 'slipway_updating:!localhost' }}"

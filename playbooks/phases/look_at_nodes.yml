@@ -15,3 +15,10 @@
       ansible.builtin.include_role:
         name: slipway.cluster.rke2_{{ slipway_machine.role }}
         tasks_from: expected
+
+    - name: Look at the ingress controllers
+      slipway.cluster.rke2_ingress_info:
+        fetch: "{{ slipway_verb == 'migrate_ingress' }}"
+        proxy_protocol: "{{ slipway_looks.proxy_protocol }}"
+      register: ingress_view
+      when: slipway__members.available | default(false)

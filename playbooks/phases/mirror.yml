@@ -14,4 +14,5 @@
         artifact_mirror_dir: "{{ slipway__mirror.folder }}"
         artifact_mirror_files: "{{ slipway__mirror.files }}"
         artifact_mirror_texts: "{{ slipway__mirror.texts }}"
+        artifact_mirror_images: "{{ slipway__mirror.images }}"
         artifact_mirror_charts: "{{ slipway__mirror.charts }}"

@@ -30,6 +30,21 @@
         wait_timeout: 120
       register: slipway__verified
 
+    - name: Try pods, a service, names, a volume and an address
+      slipway.cluster.rke2_probe:
+        nodes: "{{ slipway_probe.nodes }}"
+        image: "{{ slipway_probe.image }}"
+        domain: "{{ slipway_probe.domain }}"
+        outside_name: "{{ slipway_probe.outside_name }}"
+        speaker: "{{ slipway_probe.speaker }}"
+        skip: "{{ slipway_probe.skip }}"
+        always: "{{ slipway_probe.always }}"
+        addons: "{{ slipway_probe.addons }}"
+        wait_timeout: "{{ slipway_probe.wait_timeout }}"
+      register: probe_result
+      failed_when: false # the kubeconfig is what one needs to find out more; the next step ends the run
+      when: slipway__verified.problems | length == 0
+
     - name: Read the kubeconfig
       ansible.builtin.slurp:
         src: "{{ slipway_distribution.kubeconfig }}"

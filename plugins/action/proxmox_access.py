@@ -22,6 +22,11 @@ LISTS = ("storages", "image_storages", "bridges", "nodes")
 SAME = ("state", "user", "regenerate", "download", "node_status", "delete_images", "snapshots")
 
 
+def _resolved(file: str) -> str | None:
+    """A user means the folder that the command was given in."""
+    return str(Path(file).expanduser().resolve()) if file else None
+
+
 class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
@@ -31,13 +36,17 @@ class ActionModule(ActionBase):
         cluster, needs = self._needs()
         options = role_options.role_options(self, task_vars)
         needs.update({name: list(dict.fromkeys([*needs[name], *(options[name] or [])])) for name in LISTS})
-        file = options["token_file"]
         access = {name: options[name] for name in SAME} | {name: needs[name] for name in ("pool", "mappings", *LISTS)}
-        # A user means the folder that the command was given in.
-        access["token_file"] = str(Path(file).expanduser().resolve()) if file else None
+        access["token_file"] = _resolved(options["token_file"])
         # What can be refused is refused before anything is changed; that is why the token comes first. Its secret is in
         # the file at once, so what fails later loses nothing.
         steps = [("proxmox_access", {**access, "cluster": cluster, "token": options["token"] or None})]
+        # A driver may still work with its token where these variables don't name it; so only `absent` takes it.
+        volumes = needs["volumes"] or (needs["storages"] if options["state"] == "absent" else [])
+        if volumes:
+            driver = {name: access[name] for name in ("state", "user", "regenerate", "pool")}
+            driver.update(cluster=cluster, token=f"{options['token'] or cluster}-volumes", volumes=volumes)
+            steps.append(("proxmox_access", {**driver, "token_file": _resolved(options["storage_token_file"])}))
         if options["state"] == "present":
             steps += self._preparations(options, needs)
         changes: list[str] = []
@@ -48,7 +57,7 @@ class ActionModule(ActionBase):
                 return {**result, **done}
             changes += done.get("changes", [])
             diffs += done["diff"] if isinstance(done.get("diff"), list) else [done.get("diff") or {}]
-            result = {**done, **result}
+            result = {**done, **result, **({"storage_token_file": done.get("token_file")} if "volumes" in args else {})}
         lacks = ", ".join(f"{each['privilege']} on {each['path']}" for each in result.get("missing_privileges") or [])
         if lacks:
             raise AnsibleActionFail(
@@ -76,7 +85,8 @@ class ActionModule(ActionBase):
             errors.append(problem("slipway_proxmox.pool", what, fix))
         if errors:
             raise AnsibleActionFail(errors_text(errors))
-        return given["slipway_cluster"], needs
+        storage = normalise(given)["storage"]["proxmox"]["storage"]
+        return given["slipway_cluster"], {**needs, "volumes": [storage] if storage else []}
 
     def _preparations(self, options: dict[str, Any], needs: dict[str, Any]) -> list[tuple[str, dict[str, Any]]]:
         wanted = options["repositories"]
@@ -87,6 +97,6 @@ class ActionModule(ActionBase):
             "ceph": options["ceph"],
         }
         contents = [(name, options["image_content"]) for name in needs["image_storages"]]
-        contents += [(name, ["images"]) for name in needs["storages"]]
+        contents += [(name, ["images"]) for name in dict.fromkeys([*needs["storages"], *needs["volumes"]])]
         steps = [("proxmox_storage", {"storage": name, "content": content}) for name, content in contents]
         return steps if wanted == "unchanged" else [("proxmox_repositories", repositories), *steps]

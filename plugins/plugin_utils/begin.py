@@ -24,12 +24,14 @@ from ..module_utils._cluster.spec.images import with_presets
 from ..module_utils._cluster.spec.mirror import node_images
 from ..module_utils._cluster.spec.plan import plan_machines
 from ..module_utils._cluster.verbs.choice import inventory_refusal, lacks_confirmation, request_refusal, requested_hosts
+from ..module_utils._cluster.verbs.migration import stage_refusal
 from ..module_utils._cluster.verbs.table import VERBS, Verb
 from ..module_utils._common.errors import SlipwayError
 from ..module_utils._common.values import SpecError, as_bool, errors_text, names_in
 from ..module_utils._netboot.machines import entries_without_vm
 from ..module_utils._node.claim import FOLDER
 from ..module_utils._proxmox.api.privileges import needs_of
+from .addons import addon_errors
 from .backup import choose_restored, prepare_backup
 from .dns import wildcard_address
 from .inventory import list_machines, note_looks, tell_machines
@@ -151,6 +153,7 @@ def _check(run: Run, kind: Verb) -> dict[str, Any]:
     errors = spec_errors(run.variables, rke2=version, limit=limit, extra=wishes, existing=existing)
     # When not even the list was to be had, that is what is wrong with Proxmox VE.
     errors += unfit + facts_errors(spec, proxmox if "vms" in listed else listed, release, plan)
+    errors += addon_errors(run) if kind.addons and not static and not run.state["offline"] else []
     _refuse_begun(run, errors_text(errors) or str(lock_error or ""))
     run.state["version"] = version
     if proxmox:
@@ -244,6 +247,8 @@ def _take_lock(run: Run, kind: Verb) -> Exception | None:
             " back to the old servers instead, say so: "
             + (back if run.has_proxmox else f"remove {FOLDER}/{run.cluster}.record on each of them")
         )
+    if kind.installs and run.state["verb"] not in ("migrate_ingress", "restore"):
+        refuse(stage_refusal(spec, run.state["record"]))
     return None
 
 

@@ -32,6 +32,7 @@ from ..module_utils._cluster.verbs.table import VERBS
 from ..module_utils._common.distribution import RKE2
 from ..module_utils._common.formats import seconds
 from ..module_utils._netboot.machines import bare_metal_host_keys
+from .addons import server_variables
 from .run import Run, refuse
 from .tags import tag_new_hosts
 
@@ -41,8 +42,9 @@ GROUPS = (
     "slipway_leaving_balancers", "slipway_forget_servers", "slipway_forget_balancers", "slipway_certificate_outdated",
     "slipway_restored", "slipway_reboot_lock", "slipway_members", "slipway_updating", "slipway_verifier",
     "slipway_cut_off", "slipway_snapshot", "slipway_holders", "slipway_old_holders", "slipway_new_holders",
-    "slipway_retiring",
+    "slipway_retiring", "slipway_migrating",
 )  # fmt: skip
+WITH_ADDONS = ("site", "configure", "status", "plan")
 
 
 def connect(run: Run) -> None:
@@ -183,7 +185,8 @@ def _run_variables(run: Run, host: Mapping[str, Any]) -> dict[str, Any]:
             "config": f"{RKE2.config_dir}/config.yaml",
             "kubeconfig": RKE2.kubeconfig,
         },
-        "slipway_kured": spec["kured"]["enabled"],
+        "slipway_has_kured": spec["kured"]["enabled"],
+        "slipway_addons": server_variables(run) if host["role"] == "server" and state["verb"] in WITH_ADDONS else {},
         "slipway_holds_kured": False,
         # Whether a server gives the virtual address away before it goes down.
         "slipway_hands_over": host["role"] == "server"
@@ -221,6 +224,7 @@ def _looks(run: Run, host: Mapping[str, Any]) -> dict[str, Any]:
         "config": host["state"] == "joined" and any(each["role"] == "server" for each in new),
         "vip": spec["endpoint"]["vip"] or "",
         "names": certificate_names(spec),
+        "proxy_protocol": spec["loadbalancer"]["publish_clients"],
     }
 
 

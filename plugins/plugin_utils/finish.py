@@ -13,10 +13,12 @@ from typing import Any
 import yaml
 
 from ..module_utils._cluster import hosts as planned
+from ..module_utils._cluster.addons import desired_addons
 from ..module_utils._cluster.host_variables import host_variables
 from ..module_utils._cluster.report import phase_seconds, report_hosts, report_notes, report_text
 from ..module_utils._common.distribution import RKE2
 from ..module_utils._node.logs import masked
+from .addons import CHECKED, checked_values
 from .run import Refusal, Run, read_phases, real_path
 
 # 401 is what a healthy API server says without credentials, unless anonymous requests are allowed.
@@ -32,6 +34,10 @@ def verify(run: Run) -> None:
     (name, view), *_others = views.items()
     if view["problems"]:
         raise Refusal(f"The cluster is not as desired: {'; '.join(view['problems'])}.")
+    if run.registered("addons_result") and (exact := checked_values(run, {})) != {
+        CHECKED: run.state["record"].get(CHECKED)
+    }:
+        run.keep(**exact)
     run.state["verified"] = {"nodes": view["nodes"], "etcd": view["etcd"]}
     text = base64.b64decode(run.registered("slipway__kubeconfig")[name]["content"]).decode()
     config = yaml.safe_load(text)
@@ -49,6 +55,9 @@ def verify(run: Run) -> None:
     run.state["api_status"] = _ask_api(run, url, authority)
     if run.spec["endpoint"]["mode"] == "external":  # nobody else has tried the port by which nodes join
         _ask_api(run, url.replace(f":{RKE2.api_port}", f":{RKE2.register_port}"), authority, "ping")
+    for probe in run.registered("probe_result").values():
+        if probe.get("msg"):
+            raise Refusal(f"{probe['msg']}\nTo look for yourself: KUBECONFIG={run.state['kubeconfig']}")
 
 
 def write_private_file(run: Run, name: str, text: str) -> str:
@@ -139,7 +148,10 @@ def _report(run: Run, phases: list[dict[str, Any]]) -> dict[str, Any]:
         "api_url": planned.api_url(spec, run.hosts),
         "kubeconfig": state.get("kubeconfig", ""),
     }
+    addons, probe = (next(iter(run.registered(name).values()), {}) for name in ("addons_result", "probe_result"))
+    report.update(addons=addons.get("addons", []), tried=list(probe.get("passed", {}).values()))
     if state["verb"] == "preflight":
+        report["addons"] = [{**each, "verb": "", "summary": each["text"], "problems": []} for each in _addons(run)]
         report["settings"] = _settings(run)
     differs = {**run.registered("rke2_server_config_differs"), **run.registered("rke2_agent_config_differs")}
     outdated = [name for name, each in differs.items() if each]
@@ -147,8 +159,14 @@ def _report(run: Run, phases: list[dict[str, Any]]) -> dict[str, Any]:
     newest = max(map(int, snapshots.values()), default=0)
     age = None if not snapshots else (time.time() - newest) / 3600 if newest else -1
     report["notes"] = [*state["notes"], *report_notes(report, state, seen, outdated, backup, age)]
+    refusals = [f"site would refuse: {each}" for each in addons.get("refusals", [])]
+    report["notes"] += [*refusals, *addons.get("notes", []), *probe.get("notes", [])]
     report["next"] = _next_commands(run, report["kubeconfig"], backup)
     return report
+
+
+def _addons(run: Run) -> list[dict[str, str]]:
+    return [{"name": each["name"], "text": each["text"]} for each in desired_addons(run.spec)]
 
 
 def _settings(run: Run) -> dict[str, dict[str, Any]]:
@@ -175,6 +193,8 @@ def _shown(name: str, value: Any) -> Any:
 
 def _next_commands(run: Run, kubeconfig: str, backup: dict[str, Any]) -> list[str]:
     verb, command = run.state["verb"], run.state["command"]
+    if verb == "migrate_ingress" and run.state["next_stage"] and not run.is_check:
+        return [f"set slipway_ingress_migration: {run.state['next_stage']}, then {command}.migrate_ingress"]
     if kubeconfig:
         return [f"KUBECONFIG={kubeconfig} kubectl get nodes"]
     if verb == "add_host" and not run.is_check:

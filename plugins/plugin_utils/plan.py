@@ -10,17 +10,21 @@ from typing import Any
 
 import yaml
 
+from ..module_utils._cluster.addons import probe_options
 from ..module_utils._cluster.hosts import limit_machines
 from ..module_utils._cluster.spec.rke2_settings import rke2_machine_config
 from ..module_utils._cluster.verbs.convergence import answering_server, convergence_plan, told_host
 from ..module_utils._cluster.verbs.deletion import deletion_plan
+from ..module_utils._cluster.verbs.migration import BEFORE, STAGE, list_findings, migration_plan, next_stage
 from ..module_utils._cluster.verbs.repair import repair_outcome, repair_plan
 from ..module_utils._cluster.verbs.rolling import reboot_refusals, rolling_plan
 from ..module_utils._cluster.verbs.site_preview import waits_for_cold_start
+from ..module_utils._cluster.verbs.table import VERBS
 from ..module_utils._cluster.verbs.upgrade import FOR_GOOD, upgrade_plan
 from ..module_utils._common.formats import seconds
 from ..module_utils._common.values import as_int
 from ..module_utils._node.release import ReleaseError
+from .addons import CHECKED, checked_values
 from .backup import choose_backup_server
 from .run import Refusal, Run, refuse
 from .tags import remove_seeds, tag_hosts
@@ -28,6 +32,7 @@ from .verbs import check_balancers
 from .view import unproven
 
 DAY = 86400
+RESTARTING = ("upgrade", "migrate_ingress")
 
 
 # --- hosts that are configured and join
@@ -53,7 +58,8 @@ def plan_convergence(run: Run) -> None:
     run.state["announcement"] = "\n".join(plan["notes"])
     # They know the version now, and which servers there are.
     run.tell(plan["told"])
-    run.keep(**plan["values"])
+    checked = checked_values(run, run.state["record"].get(CHECKED) or {}) if VERBS[run.state["verb"]].addons else {}
+    run.keep(**plan["values"], **checked, **{STAGE: run.spec["ingress_migration"]})
 
 
 def plan_joined(run: Run) -> None:
@@ -77,6 +83,11 @@ def plan_joined(run: Run) -> None:
 def plan_upgrade(run: Run) -> None:
     """The nodes that are not as wanted. A channel is resolved anew only here."""
     version = run.spec["rke2"]["version"] or run.state["version"]
+    values = {"rke2_version": version, "rke2_channel": run.spec["rke2"]["channel"] or ""}
+    _announce(run, _plan_restarts(run, version), values)
+
+
+def _plan_restarts(run: Run, version: str) -> dict[str, Any]:
     hosts = {host["name"]: host for host in run.hosts}
     states = {
         name: _upgrade_state(run, hosts[name], look["host"])
@@ -84,11 +95,55 @@ def plan_upgrade(run: Run) -> None:
     }
     nodes = _cluster_view(run)[1]
     try:
-        plan = upgrade_plan(nodes, states, version, rebooting=_rebooting(run))
+        plan = upgrade_plan(nodes, states, version, rebooting=_rebooting(run), ingress=_ingress_view(run))
     except ReleaseError as error:
         raise Refusal(f"Unable to plan the upgrade: {error}") from error
     run.state["install_version"] = version
-    _announce(run, plan, {"rke2_version": version, "rke2_channel": run.spec["rke2"]["channel"] or ""})
+    return plan
+
+
+def plan_migration(run: Run) -> None:
+    """The next stage from ingress-nginx to Traefik; nodes keep their version."""
+    view, versions = _ingress_view(run), [node["version"] for node in _cluster_view(run)[1]]
+    refuse("" if view else "No server answers. Bring the servers back, or run site if there is no cluster yet.")
+    plan = migration_plan(view, run.spec, run.state["record"], versions)
+    restarts = _plan_restarts(run, versions[0]) if plan["moves"] else {"steps": [], "refusals": []}
+    servers = run.names("server")
+    # Each server applies its own manifests at its next start, and so would undo the stage.
+    away = [
+        f"{name} is not part of this run, and all servers have to be"
+        for name in servers
+        if name not in run.state["targets"]
+    ]
+    refusals = [*plan["refusals"], *restarts["refusals"], *(away if plan["moves"] else [])]
+    _announce(run, {**restarts, "refusals": refusals}, plan["values"], plan["notes"])
+    if plan["moves"] and not run.is_check:
+        told = run.state["told"]
+        for name in servers:
+            told.setdefault(name, told_host())["groups"].append("slipway_migrating")
+            told[name]["variables"]["slipway_expected"] = {key: plan[key] for key in ("ports", "answers")}
+        run.tell(told)
+
+
+def end_migration(run: Run) -> None:
+    """The stage is reached; the run fails where a host name answers otherwise than before."""
+    view, stage = _ingress_view(run), run.spec["ingress_migration"]
+    before = (run.state["record"].get(BEFORE) or {}).get("stage")
+    run.keep(**{BEFORE: None})
+    if differences := "; ".join(view["differences"]):
+        raise Refusal(
+            f"The cluster is at {stage or 'no stage'}, and answers otherwise than before: {differences}."
+            f" To go back, set slipway_ingress_migration to {before or 'nothing'}, and run migrate_ingress."
+        )
+    places = [
+        f"{name} at {' and '.join(map(str, each['ports'].values()))}" for name, each in view["controllers"].items()
+    ]
+    run.state["notes"] += [f"ingress: {', '.join(places) or 'no controller of RKE2'}", *list_findings(view)]
+    run.state["next_stage"] = next_stage(view, run.spec)
+
+
+def _ingress_view(run: Run) -> dict[str, Any]:
+    return next(iter(run.registered("ingress_view").values()), {})
 
 
 def _upgrade_state(run: Run, host: Mapping[str, Any], look: Mapping[str, Any]) -> dict[str, Any]:
@@ -168,7 +223,7 @@ def _announce(run: Run, plan: Mapping[str, Any], values: Mapping[str, Any], note
     told = {step["name"]: told_host(["slipway_steps"], **_step_variables(run, step)) for step in steps}
     server = _cluster_view(run)[0]
     if server:
-        saves = verb == "upgrade" and any(step["role"] == "server" for step in steps)
+        saves = verb in RESTARTING and any(step["role"] == "server" for step in steps)
         groups = ["slipway_reboot_lock", *(["slipway_snapshot"] if saves else [])]
         told.setdefault(server, told_host())["groups"] += groups
     run.tell(told)
@@ -240,7 +295,13 @@ def plan_verification(run: Run) -> None:
     server = next(iter([*well, *members["server"]]), "")
     if server:
         expected = {"servers": members["server"], "agents": members["agent"]}
-        run.tell({server: told_host(["slipway_verifier"], slipway_expected=expected)})
+        probe = {
+            **probe_options(run.spec),
+            "nodes": [*members["server"], *members["agent"]],
+            "always": run.state["verb"] == "verify",
+            "wait_timeout": seconds(run.spec["verify"]["timeout"]),
+        }
+        run.tell({server: told_host(["slipway_verifier"], slipway_expected=expected, slipway_probe=probe)})
 
 
 # --- what hosts are told
@@ -267,7 +328,7 @@ def _step_variables(run: Run, step: Mapping[str, Any]) -> dict[str, Any]:
             },
             "slipway_holds_kured": step["role"] != "loadbalancer" and not held,
         }
-    if verb == "upgrade":
+    if verb in RESTARTING:
         return {"slipway_drain": run.spec["rolling"]["drain_servers"] or bool(step.get("drain"))}
     return {}
 
@@ -283,6 +344,7 @@ def _rebooting(run: Run) -> list[str]:
 
 PLANS: dict[str, Callable[[Run], None]] = {
     "upgrade": plan_upgrade,
+    "migrate_ingress": plan_migration,
     "reboot": plan_rolling,
     "patch": plan_rolling,
     "repair": plan_repair,

@@ -101,5 +101,6 @@ def _gather_looks(run: Run) -> dict[str, Any]:
         "daemonset": next((each.get("daemonset") or {} for each in run.registered("slipway__kured").values()), {}),
         # Checksums of config.yaml, as the roles of servers and agents would write it.
         "expected": {**run.registered("rke2_server_expected_sha256"), **run.registered("rke2_agent_expected_sha256")},
+        "addons": next(iter(run.registered("addons_result").values()), {}),
         "purge": state["chosen"],
     }

@@ -40,3 +40,14 @@
     - name: Note why the cluster can't be seen from here
       ansible.builtin.set_fact:
         slipway__members: {available: false, reason: "{{ ansible_failed_result | slipway.cluster.failure_text }}"}
+
+- name: Look at the add-ons
+  slipway.cluster.rke2_addons:
+    addons: "{{ slipway_addons.addons }}"
+    secrets: "{{ slipway_addons.secrets }}"
+  vars: {ansible_pipelining: true} # else the keys would lie in a file for a moment
+  check_mode: true
+  changed_when: false
+  failed_when: false # that is a finding
+  register: addons_result
+  when: slipway_machine.role == 'server' and slipway__members.available | default(false)

@@ -35,7 +35,7 @@ VERBS: dict[str, Verb] = {
     "site": Verb(
         "Create what is missing, configure and join. Deletes nothing.",
         may_ask=("slipway_limit", *LOCKED),
-        fixed={"slipway_purge": "0"},
+        fixed={"slipway_purge": "0", "slipway_gitops_reset": "false"},
     ),
     "add_host": Verb(
         "One more machine, installed and ready, not yet in the cluster.",
@@ -50,7 +50,7 @@ VERBS: dict[str, Verb] = {
     "delete_host": Verb(
         "Drain hosts, take them out of the cluster and destroy their machines.",
         asks=("slipway_target_hosts", "slipway_confirm"),
-        may_ask=("slipway_replace", *LOCKED),
+        may_ask=("slipway_replace", "slipway_accept_volume_loss", *LOCKED),
         by=ADMINS,
         destroys=True,
     ),
@@ -79,6 +79,9 @@ VERBS: dict[str, Verb] = {
         "Bring the cluster to the wanted version, node by node.",
         may_ask=("slipway_upgrade_to", "slipway_max_reboots", *LOCKED),
         by=ADMINS,
+    ),
+    "migrate_ingress": Verb(
+        "Take the cluster to the declared stage on the way from ingress-nginx to Traefik.", may_ask=LOCKED, by=ADMINS
     ),
     "reboot": Verb(
         "Reboot the machines, one after the other.",
@@ -118,7 +121,7 @@ VERBS: dict[str, Verb] = {
         may_ask=("slipway_target_hosts",),
     ),
     "verify": Verb(
-        "Prove that the running cluster is what was wanted. Changes nothing.",
+        "Prove that the running cluster is what was wanted, with pods that are removed again.",
         schedule="DTSTART:20260101T063000Z RRULE:FREQ=DAILY;INTERVAL=1",
     ),
 }

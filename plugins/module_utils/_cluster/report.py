@@ -90,11 +90,20 @@ def report_text(report: Mapping[str, Any]) -> str:
     if vip["holder"]:
         answer = f"answers {vip['api_status']} without credentials"
         lines.append(f"end point: {report['api_url']}, held by {vip['holder']}, {answer}")
+    lines += [f"{each['name']}: {_addon_words(each, report['check_mode'])}" for each in report.get("addons", [])]
+    if report.get("tried"):
+        lines.append(f"tried: {', '.join(report['tried'])}")
     lines += ["", ", ".join(f"{phase['name']} {phase['seconds']:.0f} s" for phase in report["seconds"])]
     lines += [f"note: {note}" for note in report["notes"]]
     if report["kubeconfig"]:
         lines.append(f"kubeconfig: {report['kubeconfig']} (an administrator's key, mode 0600)")
     return "\n".join([*lines, *(f"next: {command}" for command in report["next"])]) + "\n"
+
+
+def _addon_words(addon: Mapping[str, Any], is_check: bool) -> str:
+    done = {"install": "installed", "change": "changed", "remove": "removed"}.get(addon["verb"])
+    work = f"{'would be ' * is_check}{done}, {addon['text']}" if done else addon["summary"]
+    return "; ".join([work, *(f"PROBLEM: {each}" for each in addon["problems"])])
 
 
 def _node_line(node: Mapping[str, Any]) -> str:

@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from .spec import rke2_files
+from .spec.ingress_migration import migration_manifests
 from .spec.rke2_charts import chart_values
 from .spec.rke2_settings import rke2_machine_config
 
@@ -83,7 +84,8 @@ def rke2_settings(host: Mapping[str, Any], spec: Mapping[str, Any], role: str) -
     files, named = rke2_files.files_for(whole, spec)
     rke2 = spec["rke2"]
     charts = {f"chart-{name}": manifest(chart_config(name, values)) for name, values in chart_values(spec).items()}
-    own = {name: manifest(undisturbed(objects)) for name, objects in rke2["manifests"].items()}
+    declared = {**migration_manifests(spec), **rke2["manifests"]}
+    own = {name: manifest(undisturbed(objects)) for name, objects in declared.items()}
     return {
         "config": config,
         "node_ip": rke2_files.node_ip(host, spec),

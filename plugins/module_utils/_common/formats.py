@@ -9,6 +9,7 @@ import datetime
 import ipaddress
 import re
 import struct
+from collections.abc import Iterable
 from typing import Any, Callable, Optional, Union
 
 from .tags import OURS, SINGLE
@@ -43,6 +44,27 @@ def parse_network(value: Any) -> Network | None:
         return ipaddress.ip_network(str(value).strip(), strict=False)
     except ValueError:
         return None
+
+
+def parse_range(text: str) -> tuple[Address, Address] | None:
+    """First and last address of FIRST-LAST, of a network, or of one address."""
+    network = parse_network(text)
+    if network:
+        return network[0], network[-1]
+    first, last = parse_address(text.partition("-")[0]), parse_address(text.split("-", 1)[-1])
+    return (first, last) if first and last and first.version == last.version and int(first) <= int(last) else None
+
+
+def in_ranges(address: str, ranges: Iterable[str]) -> bool:
+    own = parse_address(address)
+    bounds = [each for each in map(parse_range, ranges) if each and own and each[0].version == own.version]
+    return any(int(first) <= int(own or 0) <= int(last) for first, last in bounds)
+
+
+def addresses_in(ranges: Iterable[str], most: int = 1024) -> list[str]:
+    """Of each range the first `most`: one of IPv6 may be endless."""
+    bounds = filter(None, map(parse_range, ranges))
+    return [str(first + n) for first, last in bounds for n in range(min(most, int(last) - int(first) + 1))]
 
 
 def normalize_mac(value: Any) -> str:
@@ -261,6 +283,12 @@ CHECKS: dict[str, Check] = {
         r"([0-9A-Fa-f]{2}:?){31}[0-9A-Fa-f]{2}",
         "this is not a SHA-256 fingerprint",
         "write the 32 bytes that the node's Certificates page shows",
+    ),
+    # It may carry a password, and so is not shown.
+    "git_url": whole(
+        r"(https?://|ssh://[\w.-]+@)([\w.-]+|\[[\da-fA-F:]+\])(:\d{1,4}|:[1-5]\d{4})?/\S+",
+        "this is not the URL of a repository (not shown)",
+        "write https://example.com/team/repo.git or ssh://git@example.com/team/repo.git; a password goes into key",
     ),
     "host": first_of(
         bars(

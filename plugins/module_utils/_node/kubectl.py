@@ -53,20 +53,21 @@ class Kubectl:
                 return f"{path} does not exist: this machine is no RKE2 server, or it has not started yet"
         return None
 
-    def call(self, *arguments: str, timeout: int = 15, verb: str = "") -> str:
-        rc, out, err = self.try_call(*arguments, timeout=timeout)
+    def call(self, *arguments: str, timeout: int = 15, verb: str = "", text: str = "") -> str:
+        """Output of a call that ends well; text is its standard input."""
+        rc, out, err = self.try_call(*arguments, timeout=timeout, text=text)
         if rc != 0:
             raise KubeError(verb or "run kubectl " + " ".join(arguments[:3]), err or out, rc)
         return out
 
-    def try_call(self, *arguments: str, timeout: int = 15) -> tuple[int, str, str]:
+    def try_call(self, *arguments: str, timeout: int = 15, text: str = "") -> tuple[int, str, str]:
         problem = self.problem()
         if problem:
             raise Unavailable("reach the Kubernetes API", problem)
         command = [self.binary, f"--kubeconfig={self.kubeconfig}"]
         if timeout:
             command.append(f"--request-timeout={timeout}s")
-        return self.run(command + list(arguments))
+        return self.run(command + list(arguments), **({"data": text} if text else {}))
 
     def document(self, *arguments: str, verb: str = "") -> dict[str, Any]:
         return json.loads(self.call("get", *arguments, "-o", "json", verb=verb))

@@ -11,7 +11,7 @@ from typing import Any, Callable
 
 from .._common.distribution import RKE2
 from .._common.errors import SlipwayError
-from . import drain, etcd, host, journal, logs, nodes, quorum
+from . import addon_rules, drain, etcd, host, journal, logs, nodes, objects, quorum
 from .kubectl import Kubectl, KubeError, Unavailable
 
 NAMELESS = "a member that has not started yet"
@@ -243,7 +243,7 @@ def etcd_view(all_nodes: Iterable[nodes.Node]) -> list[quorum.Member]:
 
 
 def leaving(kubectl: Kubectl, all_nodes: Sequence[nodes.Node], names: Sequence[str]) -> dict[str, Any]:
-    """Whether these servers can leave etcd one after another, and which of them etcd doesn't know."""
+    """Whether these servers can leave etcd one after another, which of them etcd doesn't know, and their volumes."""
     known = {node.annotations.get(nodes.ETCD_NAME_ANNOTATION): node.name for node in all_nodes if node.in_etcd}
     members = etcd.Etcd(kubectl).members()
     # A node doesn't tell whether a member that is down had a vote.
@@ -256,7 +256,9 @@ def leaving(kubectl: Kubectl, all_nodes: Sequence[nodes.Node], names: Sequence[s
             view.append(quorum.Member(owner, healthy=False, learner=each.learner))
     found = {each.name for each in view}
     verdicts = quorum.removals(view, [name for name in names if name in found])
+    labels = {node.name: node.labels for node in all_nodes}
     return {
+        "volumes": addon_rules.bound_volumes(objects.listed(kubectl, "persistentvolumes"), labels, list(names)),
         "allowed": all(verdict.allowed for dummy, verdict in verdicts),
         "order": [name for name, dummy in verdicts],
         "arithmetic": [f"{name}: {verdict.reason}" for name, verdict in verdicts],

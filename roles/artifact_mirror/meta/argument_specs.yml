@@ -41,6 +41,22 @@ argument_specs:
         type: list
         elements: str
         default: []
+      artifact_mirror_images:
+        description: Archives of container images, which RKE2 imports. Paths are below O(artifact_mirror_dir).
+        type: list
+        elements: dict
+        default: []
+        options:
+          archive:
+            description: Path of the archive.
+            type: str
+            required: true
+          image:
+            description: An image for it, with its registry and tag.
+            type: str
+          manifest:
+            description: Path of a manifest among O(artifact_mirror_files), whose workloads' images it gets.
+            type: str
       artifact_mirror_port:
         description: Port of the web server; 0 leaves serving the folder to you.
         type: int

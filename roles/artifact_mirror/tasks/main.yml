@@ -34,6 +34,14 @@
     label: "{{ __artifact_mirror_chart | basename }}"
   when: not ansible_check_mode
 
+- name: Fetch the container images of add-ons
+  ansible.builtin.script:
+    cmd: fetch_images.sh {{ [artifact_mirror_dir, item.archive, item.image | default(''), item.manifest | default('')] | map('quote') | join(' ') }}
+    creates: "{{ artifact_mirror_dir }}/{{ item.archive }}.sha256"
+  loop: "{{ artifact_mirror_images }}"
+  loop_control:
+    label: "{{ item.archive }}"
+
 - name: Serve the folder
   ansible.builtin.include_tasks: serve.yml
   when: artifact_mirror_port | int > 0

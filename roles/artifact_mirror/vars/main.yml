@@ -4,4 +4,4 @@
 __artifact_mirror_charts: >-
   {{ artifact_mirror_charts | map('urlsplit', 'path') | map('regex_replace', '^', artifact_mirror_dir) | list }}
 __artifact_mirror_packages: >-
-  {{ (['nginx'] if artifact_mirror_port else []) + (['skopeo'] if artifact_mirror_charts else []) }}
+  {{ (['nginx'] if artifact_mirror_port else []) + (['skopeo'] if artifact_mirror_charts or artifact_mirror_images else []) }}

@@ -7,6 +7,7 @@ proxmox_host_image_content: [import, iso]
 proxmox_host_user: slipway@pve
 proxmox_host_token: ""
 proxmox_host_token_file: ""
+proxmox_host_storage_token_file: ""
 proxmox_host_regenerate: false
 proxmox_host_storages: []
 proxmox_host_image_storages: []

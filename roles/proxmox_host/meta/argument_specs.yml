@@ -60,6 +60,12 @@ argument_specs:
           May be empty once the token exists.
         type: str
         default: ""
+      proxmox_host_storage_token_file:
+        description: >-
+          With C(slipway_storage.proxmox) a second token is made, which may only make volumes and attach them to the
+          pool's VMs. This file gets it, as the variable C(slipway_storage_api). May be empty once the token exists.
+        type: str
+        default: ""
       proxmox_host_regenerate:
         description: Make the token anew, with a new secret. The old one ends at once.
         type: bool

@@ -12,6 +12,7 @@ import sys
 from pathlib import Path
 
 import pytest
+import yaml
 
 from tests.integration.pve_host.helpers import ENVIRONMENT, ROOT, read_environment
 from tests.integration.pve_modules.helpers import ADMIN, machine
@@ -159,3 +160,20 @@ def test_a_token_that_is_held_back_ends_in_failure(host):
     host.sim.cluster.users.grant("/storage/local", "user", "slipway@pve", "NoAccess")
     text, _changed = play(host, rc=2)
     assert "Datastore.AllocateSpace on /storage/local" in text and "NoAccess" in text
+
+
+@newest
+def test_the_driver_for_volumes_gets_a_token_that_may_do_no_more(host):
+    file, storage = host.file.with_name("storage.yml"), {"slipway_storage": {"proxmox": {"storage": "local-lvm"}}}
+    text, _changed = play(host, proxmox_host_storage_token_file=str(file), **storage)
+    api = yaml.safe_load(file.read_text())["slipway_storage_api"]
+    assert api["api_token_secret"] not in text and str(file) in text
+    own = {(path, role) for path, who, role in host.acl() if who == "slipway@pve!prod-volumes"}
+    assert own == {
+        ("/nodes", "SlipwayNodeStatus"),
+        ("/pool/prod", "SlipwayVolumeUse"),
+        ("/storage/local-lvm", "SlipwayVolume"),
+    }
+    assert play(host, **storage)[1] == 0
+    play(host, proxmox_host_state="absent", proxmox_host_storage_token_file=str(file))
+    assert not file.exists() and "slipway@pve" not in host.sim.cluster.users.users

@@ -6,7 +6,6 @@ from __future__ import annotations
 import base64
 import json
 import os
-import shutil
 from collections.abc import Iterator
 from typing import Any
 
@@ -14,7 +13,7 @@ import pytest
 
 from tests.integration.rke2_standin.conftest import ADDRESSES, SECRET, Cluster
 from tests.lab import kubernetes
-from tests.lab.kubernetes import charts, extras, store
+from tests.lab.kubernetes import charts, store
 
 pytestmark = pytest.mark.lab
 RELEASE = store.releases()[-1]
@@ -107,61 +106,6 @@ def test_a_job_installs_a_chart_changes_it_and_takes_it_away(pods: Cluster, char
     assert running("written", "kube-system") == "1"
     pods.kubectl("-n kube-system delete helmchart applied --timeout=90s")
     assert "NotFound" in pods.try_kubectl("get deployment applied").stderr
-
-
-def install(cluster: Cluster, name: str, **values: Any) -> None:
-    """A chart of another project in a namespace of its name, once both nodes have its images."""
-    folder = extras.build(name)
-    ctr = f"/opt/rke2-images/{RELEASE}/bin/ctr --address /run/k3s/containerd/containerd.sock --namespace k8s.io"
-    for machine in ("s1", "a1"):
-        cluster.run(machine, f"{ctr} images import --local /opt/rke2-images/{folder.name}/images.tar")
-    content = base64.b64encode((folder / "chart.tgz").read_bytes()).decode()
-    place = {"targetNamespace": name, "createNamespace": True}
-    chart = helm("HelmChart", name, chartContent=content, valuesContent=json.dumps(values), **place)
-    cluster.apply(chart, options="--server-side")  # a large one doesn't fit into kubectl's annotation
-    cluster.kubectl(f"-n kube-system wait --for=create job/helm-install-{name} --timeout=30s")
-    cluster.kubectl(f"-n kube-system wait --for=condition=complete job/helm-install-{name} --timeout=90s")
-
-
-@pytest.mark.long
-def test_metallb_gives_a_service_an_address_of_the_network(pods: Cluster) -> None:
-    install(pods, "metallb", speaker={"frr": {"enabled": False}}, frrk8s={"enabled": False})
-    pods.kubectl("-n metallb rollout status deployment/metallb-controller --timeout=90s")
-    pods.kubectl("-n metallb rollout status daemonset/metallb-speaker --timeout=90s")
-    about = "apiVersion: metallb.io/v1beta1, metadata: {name: lab, namespace: metallb}"
-    pool = f"{{{about}, kind: IPAddressPool, spec: {{addresses: [192.0.2.200/32]}}}}"
-    # Its webhook answers a little later than its pods are ready.
-    apply = f"apply -f - <<'EOF'\n{pool}\n---\n{{{about}, kind: L2Advertisement}}\nEOF"
-    pods.wait("a pool of addresses", lambda: pods.try_kubectl(apply).returncode == 0)
-    pods.kubectl("expose deployment web --name=balanced --port=80 --type=LoadBalancer")
-    ask = ("exec", "curl", "-sS", "-m", "2", "http://192.0.2.200/cgi-bin/name")
-    pods.wait("an answer", lambda: pods.lab(*ask).stdout.strip() in names(pods).values())
-
-
-INGRESS = """
-apiVersion: networking.k8s.io/v1
-kind: Ingress
-metadata: {name: web}
-spec:
-  rules:
-    - host: web.example.com
-      http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}
-"""
-
-
-@pytest.mark.long
-@pytest.mark.skipif(not shutil.which("micromamba"), reason="micromamba, which fetches Traefik, is not installed")
-def test_traefik_leads_a_request_to_a_pod_by_its_host_name(pods: Cluster) -> None:
-    """As RKE2 has it: on each node, at the node's own ports."""
-    ports = {"web": {"hostPort": 80}, "websecure": {"hostPort": 443}}
-    service = {"spec": {"type": "ClusterIP"}}
-    values = {"image": {"tag": "v3.7.1"}, "deployment": {"kind": "DaemonSet"}, "global": {"checkNewVersion": False}}
-    install(pods, "traefik", ports=ports, service=service, **values)
-    pods.kubectl("-n traefik rollout status daemonset/traefik --timeout=90s")
-    pods.apply(INGRESS)
-    for node in ("s1", "a1"):
-        ask = ("exec", "curl", "-sSm2", "-H", "Host: web.example.com", f"http://{ADDRESSES[node]}/cgi-bin/name")
-        pods.wait(f"{node}'s answer", lambda words=ask: pods.lab(*words).stdout.strip() in names(pods).values())
 
 
 def test_a_restart_of_the_service_leaves_containers_alone_and_killall_ends_them(pods: Cluster) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Image archives without a registry: one layer of a few files each, packed in OCI's layout, always the same bytes.
+"""Images of one layer with a few files each, always the same bytes: as an archive, or as the files of a registry.
 
 Another image is another row of `IMAGES`. Its files come from the packages that `store.py` unpacks.
 """
@@ -13,11 +13,13 @@ import tarfile
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 from tests.lab.machines.instance import GATEWAY, MIRROR_PORT
 
 BUSYBOX = {"bin/busybox": "debian/bin/busybox"}
 SHELL = dict.fromkeys(("cat", "hostname", "httpd", "ls", "nslookup", "ps", "sh", "sleep", "true", "wget"), "busybox")
+TOOLS = dict.fromkeys(("cp", "date", "grep", "ln", "mkdir", "rm", "sync", "tail", "timeout"), "busybox")
 # A container's first process gets no signal that it doesn't ask for: without this, each would take 30 s to end.
 ENDS = "#!/bin/sh\ntrap 'exit 0' TERM\n\"$@\" &\nwait\n"
 # Answers each request with the pod's name, so that a test sees who has answered.
@@ -43,7 +45,12 @@ WEB = Image(
     ["/bin/ends", "httpd", "-f", "-p", "80", "-h", "/www"], scripts={"bin/ends": ENDS, "www/cgi-bin/name": ANSWER}
 )
 HELM_JOB = Path(__file__).with_name("helm-job").read_text().replace("MIRROR", f"http://{GATEWAY}:{MIRROR_PORT}")
+# What `verify` tries a cluster with.
+PROBE = {"docker.io/rancher/mirrored-library-busybox:1.37.0": Image(["/bin/sh"], links={**SHELL, **TOOLS})}
+# Nodes ask the lab's release mirror in the place of every registry; see tests/lab/rke2/upstream.py.
+HOSTS = f'server = "http://{GATEWAY}:{MIRROR_PORT}"\n'
 IMAGES = {
+    **PROBE,
     "registry.k8s.io/pause:3.10": Image(
         ["/bin/ends", "sleep", "99999999"], links={"sh": "busybox", "sleep": "busybox"}
     ),
@@ -105,8 +112,8 @@ def _layer(image: Image, store: Path) -> bytes:
     return out.getvalue()
 
 
-def archive(images: Mapping[str, Image], store: Path) -> bytes:
-    """What `ctr images import` takes; one for all, since each run of it costs more than a small image."""
+def _describe(images: Mapping[str, Image], store: Path) -> tuple[list[dict[str, Any]], dict[str, bytes]]:
+    """The entries of OCI's index, and all blobs by their paths in its layout."""
     blobs: dict[str, bytes] = {}
 
     def blob(kind: str, data: bytes) -> dict[str, object]:
@@ -129,6 +136,24 @@ def archive(images: Mapping[str, Image], store: Path) -> bytes:
         config = document("config.v1+json", about)
         manifest = document("manifest.v1+json", {"schemaVersion": 2, "config": config, "layers": [layer]})
         manifests.append({**manifest, "annotations": {"io.containerd.image.name": name}})
+    return manifests, blobs
+
+
+def publish(images: Mapping[str, Image], store: Path, web: Path) -> None:
+    """Write the files that a registry answers with: the blobs of all images together, and a manifest for each tag."""
+    manifests, blobs = _describe(images, store)
+    files = {path.replace("sha256/", "sha256:"): data for path, data in blobs.items()}
+    for name, manifest in zip(images, manifests):
+        repository, _colon, tag = name.partition("/")[2].rpartition(":")
+        files[f"v2/{repository}/manifests/{tag}"] = files[f"blobs/{manifest['digest']}"]
+    for path, data in files.items():
+        (web / path).parent.mkdir(parents=True, exist_ok=True)
+        (web / path).write_bytes(data)
+
+
+def archive(images: Mapping[str, Image], store: Path) -> bytes:
+    """What `ctr images import` takes; one for all, since each run of it costs more than a small image."""
+    manifests, blobs = _describe(images, store)
     index = json.dumps({"schemaVersion": 2, "manifests": manifests}).encode()
     out = io.BytesIO()
     with tarfile.open(fileobj=out, mode="w", format=tarfile.USTAR_FORMAT) as tar:

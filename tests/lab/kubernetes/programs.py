@@ -18,6 +18,10 @@ from tests.lab.machines.instance import cache_dir
 # The last Go that was packaged for Debian 12. It fetches the toolchain that the modules need.
 GO = ("golang-1.23-go/bookworm-backports", "golang-1.23-src/bookworm-backports")
 TOOLCHAIN = "go1.26.8"
+# Modules that need a newer one.
+NEWER = {"github.com/argoproj/": "go1.27.3"}
+# Modules of which not every proxy has the version that is asked for, with a neighbour that does as well.
+INSTEAD = {"github.com/fluxcd/pkg/artifact v0.18.3": "github.com/fluxcd/pkg/artifact v0.18.0"}
 
 
 def run(command: Sequence[str], cwd: Path | None = None, **environment: str) -> str:
@@ -68,12 +72,16 @@ def go_folder() -> Path:
     return cache_dir() / "go"
 
 
-def go(module: Path, *arguments: str) -> str:
+def toolchain_of(module: str) -> str:
+    return next((newer for start, newer in NEWER.items() if module.startswith(start)), TOOLCHAIN)
+
+
+def go(module: Path, *arguments: str, toolchain: str = TOOLCHAIN) -> str:
     unpacked = go_folder() / "debian"
     if not unpacked.exists():
         unpack(GO, unpacked)
     settings = {
-        "GOTOOLCHAIN": TOOLCHAIN, "GOPATH": str(go_folder()), "GOMODCACHE": str(go_folder() / "modules"),
+        "GOTOOLCHAIN": toolchain, "GOPATH": str(go_folder()), "GOMODCACHE": str(go_folder() / "modules"),
         "GOCACHE": str(go_folder() / "compiled"), "GOWORK": "off", "CGO_ENABLED": "0",
         "GOFLAGS": "-mod=mod -modcacherw -trimpath -buildvcs=false",
     }  # fmt: skip
@@ -89,7 +97,8 @@ def source(name: str) -> Path:
 
 def fetch(module: str, version: str) -> Path:
     """The folder of a published module; it is read-only."""
-    return Path(json.loads(go(go_folder(), "mod", "download", "-json", f"{module}@v{version}"))["Dir"])
+    found = go(go_folder(), "mod", "download", "-json", f"{module}@v{version}", toolchain=toolchain_of(module))
+    return Path(json.loads(found)["Dir"])
 
 
 def build(
@@ -122,4 +131,26 @@ def build(
         wanted = str(source(package)) if package.endswith(".go") else package
         go(work, "build", "-ldflags", f"-s -w{stamp}", "-o", str(target / "bin" / name), wanted)
         say(f"kubernetes: {name} is built, {time.monotonic() - begun:.0f} s, {len(programs) - number} left")
+    shutil.rmtree(work)
+
+
+def build_as_published(
+    target: Path, module: str, version: str, programs: Mapping[str, str], inner: Sequence[str], keep: Sequence[str]
+) -> None:
+    """Programs (name -> folder) of one module, with the versions of its own go.mod; the folders `keep` stay as well.
+
+    A module's archive lacks the modules inside it, which `inner` names by their paths.
+    """
+    work = target / "module"
+    shutil.copytree(fetch(module, version), work)
+    for path in inner:
+        shutil.copytree(fetch(path, version), work / path.removesuffix("/v3").rpartition("/")[2], dirs_exist_ok=True)
+    needs = (work / "go.mod").read_text()
+    (work / "go.mod").write_text(needs + "".join(f"replace {a} => {b}\n" for a, b in INSTEAD.items() if a in needs))
+    for name, folder in programs.items():
+        # Not optimised, which saves a third of the time.
+        flags = ("-gcflags=all=-N -l -dwarf=false", "-ldflags=-s -w")
+        go(work, "build", *flags, "-o", str(target / "bin" / name), folder, toolchain=toolchain_of(module))
+    for folder in keep:
+        shutil.copytree(work / folder, target / folder)
     shutil.rmtree(work)

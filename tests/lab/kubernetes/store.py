@@ -71,7 +71,7 @@ SHARED = ("debian", "etcd", "helm-controller")
 Part = tuple[str, Callable[[Path], None]]
 
 
-def _digest(*inputs: object) -> str:
+def digest(*inputs: object) -> str:
     return hashlib.sha256(json.dumps(inputs).encode()).hexdigest()[:12]
 
 
@@ -88,19 +88,19 @@ def _modules(kubernetes: str) -> dict[str, str]:
 def recipe(say: Callable[[str], None] = print) -> dict[str, Part]:
     """Part -> what it is made from, and how."""
     parts: dict[str, Part] = {
-        "debian": (_digest(DEBIAN), debian),
-        "rules": (_digest(RULES, RULES_DEBIAN), rules),
+        "debian": (digest(DEBIAN), debian),
+        "rules": (digest(RULES, RULES_DEBIAN), rules),
     }
     oldest = _modules(next(iter(RELEASES.values())))
     for name, (module, version, wanted) in MODULES.items():
         own = [programs.source(package).read_text() for package in wanted.values() if package.endswith(".go")]
         make = functools.partial(programs.build, modules=oldest, programs=wanted, say=say)
-        parts[name] = (_digest(module, version, wanted, own, oldest, programs.TOOLCHAIN), make)
+        parts[name] = (digest(module, version, wanted, own, oldest, programs.TOOLCHAIN), make)
     recipe_text = Path(flannel.__file__).read_text()
     make = functools.partial(flannel.build, modules=oldest, say=say)
-    parts["flannel"] = (_digest(recipe_text, oldest, programs.TOOLCHAIN), make)
+    parts["flannel"] = (digest(recipe_text, oldest, programs.TOOLCHAIN), make)
     for version in dict.fromkeys(RELEASES.values()):
-        built = _digest(version, PROGRAMS, _modules(version), programs.TOOLCHAIN)
+        built = digest(version, PROGRAMS, _modules(version), programs.TOOLCHAIN)
         parts[version] = (built, functools.partial(kubernetes, version=version, say=say))
     packed_charts = {
         f"{each.parent.name}.tgz": charts.archive(each.parent) for each in charts.HERE.glob("*/Chart.yaml")
@@ -110,17 +110,20 @@ def recipe(say: Callable[[str], None] = print) -> dict[str, Part]:
         for name, archive in packed_charts.items():
             (target / name).write_bytes(archive)
 
-    parts["charts"] = (_digest(sorted(archive.hex() for archive in packed_charts.values())), pack_charts)
-    packed = _digest(Path(images.__file__).read_text(), images.HELM_JOB, *(digest for digest, _ in parts.values()))
+    parts["charts"] = (digest(sorted(archive.hex() for archive in packed_charts.values())), pack_charts)
+    packed = digest(Path(images.__file__).read_text(), images.HELM_JOB, *(each for each, _ in parts.values()))
 
     def pack(target: Path) -> None:
         (target / "images.tar").write_bytes(images.archive(images.IMAGES, store_path()))
+        images.publish(images.PROBE, store_path(), target / "web")
+        (target / "hosts/_default").mkdir(parents=True)
+        (target / "hosts/_default/hosts.toml").write_text(images.HOSTS)
 
     return {**parts, "images": (packed, pack)}
 
 
 def store_path() -> Path:
-    return cache_dir() / f"kubernetes-{_digest(*(digest for digest, _ in recipe().values()))}"
+    return cache_dir() / f"kubernetes-{digest(*(each for each, _ in recipe().values()))}"
 
 
 def _download(url: str, seconds: float = 60) -> bytes:
@@ -214,9 +217,9 @@ def build(say: Callable[[str], None] = print, more: Mapping[str, Part] | None = 
     with open(cache_dir() / "kubernetes.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         missing = {name: each for name, each in parts.items() if not (store / name).exists()}
-        for number, (name, (digest, make)) in enumerate(missing.items(), 1):
+        for number, (name, (made_of, make)) in enumerate(missing.items(), 1):
             begun = time.monotonic()
-            part = _part(name, (digest, make))
+            part = _part(name, (made_of, make))
             if not part.exists():
                 _make(part, make)
             shutil.rmtree(store / f".{name}", ignore_errors=True)

@@ -9,6 +9,7 @@
 /rke2/releases/download/VERSION/FILE       the artifacts, VERSION with %2B or +
 /charts/index.yaml, /kubereboot/...        kured's repository of charts and the chart, as its project publishes them
 /v2/kubereboot/kured/...                   its container image, as a registry has it
+/v2/..., other paths                       images and manifests of tests/lab/kubernetes/extras.py, once they are built
 """
 
 from __future__ import annotations
@@ -88,8 +89,8 @@ class Mirror:
                 if self.knobs.corrupt and re.search(self.knobs.corrupt, match[2]):
                     data = data[:-1] + bytes([data[-1] ^ 1])
                 return 200, {"Content-Type": "application/octet-stream"}, data
-        if found := upstream.files().get(path):
-            return 200, {"Content-Type": found[0]}, found[1]
+        if found := upstream.published(path):
+            return 200, *found
         return 404, text, b"Not Found\n"
 
     @staticmethod

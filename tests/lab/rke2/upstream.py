@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What kured's project publishes: the chart and its repository, and an image that holds nothing but a label."""
+"""What other projects publish: kured's chart and an image that holds nothing but a label; and the store's extras."""
 
 from __future__ import annotations
 
@@ -8,9 +8,10 @@ import gzip
 import hashlib
 import io
 import json
+import re
 import tarfile
 
-from tests.lab.kubernetes import charts
+from tests.lab.kubernetes import charts, store
 
 CHART = "/kubereboot/charts/releases/download/kured-6.1.0/kured-6.1.0.tgz"
 IMAGE = "/v2/kubereboot/kured"
@@ -59,3 +60,17 @@ def files() -> dict[str, tuple[str, bytes]]:
         f"{IMAGE}/blobs/{_digest(config)}": ("application/octet-stream", config),
         f"{IMAGE}/blobs/{_digest(layer)}": ("application/octet-stream", layer),
     }
+
+
+def published(path: str) -> tuple[dict[str, str], bytes] | None:
+    """(headers, content) of a file in the folder `web` of a part of the store; the newest part's, of several."""
+    if path in files():
+        return {"Content-Type": files()[path][0]}, files()[path][1]
+    blob = re.fullmatch(r"/v2/.+/(?:blobs|manifests)/(sha256:\w+)", path)
+    places = [] if ".." in path else store.store_path().glob("*/web")
+    found = [each for each in (web / (f"blobs/{blob[1]}" if blob else path[1:]) for web in places) if each.is_file()]
+    if not found:
+        return None
+    content = max(found, key=lambda each: each.stat().st_mtime).read_bytes()
+    is_manifest = re.fullmatch(r"/v2/.+/manifests/[^/]+", path)
+    return {"Content-Type": MANIFEST, "Docker-Content-Digest": _digest(content)} if is_manifest else {}, content

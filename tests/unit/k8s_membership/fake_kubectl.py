@@ -71,6 +71,8 @@ def run(state: dict, words: list[str]) -> None:
             print(f"secret/{words[2]}")
     elif words[:2] in (["get", "poddisruptionbudgets"], ["get", "pods"]):
         print(json.dumps({"items": state.get("pdbs" if words[1] != "pods" else "pods", [])}))
+    elif words[:2] == ["get", "persistentvolumes"]:
+        print(json.dumps({"kind": "List", "items": state.get("volumes", [])}))
     elif words[:2] == ["get", "jobs"]:
         jobs = state.get("jobs", {}).items()
         print(json.dumps({"items": [{"metadata": {"name": name}, "status": {"active": pods}} for name, pods in jobs]}))

@@ -210,5 +210,5 @@ def test_ingress_nginx_does_not_end_without_a_word():
     nodes, target = all_at("v1.36.3+rke2r1"), "v1.37.0+rke2r1"
     told = {"config_differs": False, "lasting": {}}
     (words,) = plan(nodes, target, s1={**told, "declared": {}})["refusals"]
-    assert "ingress-controller: [traefik, ingress-nginx]" in words
+    assert "migrate_ingress" in words
     assert plan(nodes, target, s1={**told, "declared": {"ingress-controller": "traefik"}})["refusals"] == []

@@ -11,6 +11,7 @@ from typing import Any
 from ..._common.formats import minutes, parse_network
 from ..._common.values import Problem, SpecError, as_int, choose_from, natural_sort, nearest, plain, problem
 from ..verbs.members import MOST_SERVERS
+from .check_addons import gitops_errors, storage_errors
 from .check_images import image_errors
 from .check_network import endpoint_errors, inside, network_errors
 from .check_plan import machine_errors
@@ -24,6 +25,7 @@ from .rke2_keys import FIRST_MINOR
 from .rke2_rules import RKE2_RULES
 from .rke2_settings import settings
 from .schema import INVENTORY, VARIABLES
+from .services import service_errors
 from .shape import shape_errors
 from .vm_rules import VM_RULES
 from .windows import window_errors
@@ -71,6 +73,9 @@ def spec_errors(
         _manifests(spec),
         *(rule.errors(spec, _wanted_version(spec, rke2)) for rule in (*RKE2_RULES, *VM_RULES)),
         _kured(spec),
+        service_errors(spec),
+        storage_errors(spec),
+        gitops_errors(spec),
         window_errors(spec),
         _verbs(spec),
     )

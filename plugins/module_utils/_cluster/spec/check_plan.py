@@ -13,6 +13,7 @@ from .normal import Spec, normalise
 from .placement import REQUIRED, sharing_words
 from .plan import clashes, group_of, placement_of, plan_machines
 from .schema import ROLES
+from .services import service_clashes
 
 _KIND = {
     "name": "the name",
@@ -51,6 +52,7 @@ def machine_errors(spec: Spec, given: Mapping) -> Iterator[Problem]:
             culprit = next((name for name in names if paths[name].startswith("slipway_hosts.")), names[0])
             yield problem(_clash_path(paths[culprit], kind), _shared(kind, value, names), "change one of them")
     yield from _reserved(spec, machines, paths)
+    yield from service_clashes(spec, machines)
 
 
 def _reserved(spec: Spec, machines: list, paths: Mapping[str, str]) -> Iterator[Problem]:
@@ -79,7 +81,7 @@ def plan_errors(machines: Iterable[Mapping], spec: Mapping, profiles: Iterable[s
     """
     normal, plan = normalise(spec), [plain(machine) for machine in machines]
     paths = {machine["name"]: _path_of(machine, normal) for machine in plan}
-    found = [*_affinity(plan, normal), *_even_servers(plan, paths)]
+    found = [*_affinity(plan, normal), *_even_servers(plan, paths), *service_clashes(normal, plan)]
     if profiles is not None:
         found.extend(each for each in _profiles(plan, list(profiles), paths, normal) if each not in found)
     for kind, value, names in clashes(plan):

@@ -6,16 +6,19 @@ A file lies under the path of its own URL, so any web server that shows a folder
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import Any
-from urllib.parse import quote
+from urllib.parse import quote, urlsplit
 
 from ..._common import os_images as presets
 from ..._common.formats import rke2_version
 from ..._common.values import natural_sort
+from ..addons import busybox_image, desired_addons
 from .images import SOURCES, image_of
+from .ingress_migration import NGINX, TRAEFIK
 from .normal import Spec
-from .rke2_charts import NGINX, TRAEFIK, TRAEFIK_MINOR
+from .rke2_charts import TRAEFIK_MINOR
 from .rke2_settings import settings
 from .schema import KURED_CHART_URL
 
@@ -40,11 +43,20 @@ def node_images(spec: Spec, version: str) -> list[dict[str, str]]:
     release = f"{spec['rke2']['artifact_url']}/{quote(version, safe='')}"
     sums = f"sha256:{release}/sha256sum-amd64.txt"
     found = [{"url": f"{release}/{name}", "checksum": sums} for name in image_archives(spec, version)]
-    if spec["kured"]["enabled"]:
-        # Where the mirror keeps the container images of a chart.
-        archive = spec["kured"]["chart_url"].removesuffix(".tgz") + ".images.tar"
-        found.append({"url": archive, "checksum": f"sha256:{archive}.sha256"})
-    return found
+    # The mirror keeps the container images of a chart beside it.
+    archives = [spec["kured"]["chart_url"].removesuffix(".tgz") + ".images.tar"] if spec["kured"]["enabled"] else []
+    archives += [f"{spec['mirror'].rstrip('/')}/{each['archive']}" for each in addon_images(spec)]
+    return found + [{"url": archive, "checksum": f"sha256:{archive}.sha256"} for archive in archives]
+
+
+def addon_images(spec: Spec) -> list[dict[str, str]]:
+    """Archives of container images by their paths on the mirror, each with an image or the manifest that names them."""
+    addons = desired_addons({**spec, "mirror": None})
+    needs_busybox = "pods" not in spec["verify"]["skip"] or spec["storage"]["local"]["path"]
+    found = [{"image": busybox_image(spec), "manifest": ""}] if needs_busybox else []
+    found += [{"image": "", "manifest": urlsplit(each["url"]).path.lstrip("/")} for each in addons if each["url"]]
+    names = (re.sub(r"[^\w.]+", "-", each["image"] or each["manifest"]) for each in found)
+    return [{**each, "archive": f"images/{name}.tar"} for each, name in zip(found, names)]
 
 
 def mirror_content(spec: Spec, version: str, profiles: Mapping[str, Any] | None = None) -> dict[str, Any]:
@@ -64,10 +76,12 @@ def mirror_content(spec: Spec, version: str, profiles: Mapping[str, Any] | None 
     files += [source for name in images if (source := _source(spec, name))]
     files += [{key: each[key] for key in ("url", "checksum")} for each in (profiles or {}).values()]
     charts = [spec["kured"]["chart_url"] or KURED_CHART_URL] if spec["kured"]["enabled"] else []
+    manifests = [each["url"] for each in desired_addons(spec) if each["url"]]
     channel = spec["rke2"]["channel"] or ("" if spec["rke2"]["version"] else "stable")
     return {
-        "files": files + spec["mirror_files"] + [{"url": chart} for chart in charts],
+        "files": files + spec["mirror_files"] + [{"url": url} for url in [*charts, *manifests]],
         "charts": charts,
+        "images": addon_images(spec),
         "texts": {f"{spec['rke2']['channel_url']}/{channel}": version} if channel else {},
     }
 

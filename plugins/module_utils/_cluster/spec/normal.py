@@ -78,13 +78,15 @@ def _fill(field: Field, value: Any) -> Any:
 
 
 def public(variables: Any, upstream: bool = False) -> Spec:
-    """The normal form without the ways into Proxmox, machines and management controllers: what may be kept and shown.
+    """The normal form without the ways into Proxmox, git, machines and their controllers: what may be kept and shown.
 
     Of `power` its driver stays, which tells bare-metal hosts from VMs.
 
     With a mirror its URLs lead there; upstream=True leaves the mirror out, as whoever fills it needs it.
     """
-    spec = {name: value for name, value in normalise(variables).items() if name not in ("proxmox_api", "power")}
+    private = ("proxmox_api", "storage_api", "power")
+    spec = {name: value for name, value in normalise(variables).items() if name not in private}
+    spec["gitops"] = {**spec["gitops"], "key": None, "target": {**spec["gitops"]["target"], "key": None}}
     mirror = spec["mirror"]
     if upstream:
         spec["mirror"] = None

@@ -10,17 +10,20 @@ from typing import Any
 
 from ..._common.formats import parse_network
 from ..._common.values import Problem, choose_from, problem
+from ..._node.objects import merge
 from .declared import machine_networks
+from .ingress_migration import NGINX, TRAEFIK, migration_values
 from .normal import Spec
 from .rke2_config import offered, release_of
 from .rke2_settings import Settings, settings
+from .services import speaker_of
 
-NGINX, TRAEFIK = "ingress-nginx", "traefik"
 # From this minor on, new clusters get Traefik where nothing is said; those that had ingress-nginx keep it.
 TRAEFIK_MINOR = 36
 # From this minor on, ingress-nginx runs beside Traefik only, as a last chance to move.
 NGINX_BESIDE_MINOR = 37
-MOVE = "https://docs.rke2.io/reference/ingress_migration"
+# Its agents read their configuration at their start only.
+CILIUM_SPEAKS = {"l2announcements": {"enabled": True}, "rollOutCiliumPods": True, "operator": {"rollOutPods": True}}
 # Charts of a cloud provider, by the name that brings them.
 CLOUDS = {"rancher-vsphere": ("rancher-vsphere-",), "harvester": ("harvester-",)}
 # What k3s brings and RKE2 doesn't, with the way to have it so.
@@ -58,10 +61,13 @@ def _pattern(network: IPv4Network) -> str:
 
 
 def chart_values(spec: Spec) -> dict[str, Any]:
-    """Values for RKE2's charts: those of the user, and the card between nodes where canal would take another one.
+    """Values for RKE2's charts: those of the user, and those that other variables stand for."""
+    cilium = {"rke2-cilium": CILIUM_SPEAKS} if speaker_of(spec) == "cilium" else {}
+    return merge(_with_card(spec), {**cilium, **migration_values(spec)})
 
-    It takes that of the default route.
-    """
+
+def _with_card(spec: Spec) -> dict[str, Any]:
+    """The user's values, and the card between nodes where canal would take that of the default route."""
     charts, name = spec["rke2"]["charts"], "rke2-canal"
     owners = [*spec["classes"].values(), *spec["hosts"].values()]
     cards = [card for each in owners for card in each["nics"] or []]
@@ -91,8 +97,11 @@ def ingress(spec: Spec, version: str) -> Iterator[Problem]:
     said, disabled = server.texts("ingress-controller"), server.texts("disable")
     if minor is not None and minor >= NGINX_BESIDE_MINOR and said == [NGINX]:
         words = f"RKE2 1.{minor} doesn't start with ingress-nginx alone, only beside Traefik"
-        fix = f"write [{TRAEFIK}, {NGINX}] to move your Ingresses ({MOVE}), then {TRAEFIK}; or none"
+        fix = f"move a cluster that runs with migrate_ingress first; for a new one write {TRAEFIK}, or none"
         yield problem(server.path("ingress-controller"), words, fix)
+    for chart in filter(lambda chart: configured_elsewhere(spec, chart), migration_values(spec)):
+        words = f"a manifest of yours gives {chart} its values, and this has to as well"
+        yield problem("slipway_ingress_migration", words, f"move them to slipway_rke2.charts.{chart}")
     replaced = minor is not None and minor >= TRAEFIK_MINOR and not said
     if replaced and f"rke2-{NGINX}" in disabled and f"rke2-{TRAEFIK}" not in disabled:
         words = f"RKE2 1.{minor} has Traefik in the place of ingress-nginx, and would install that"

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 from ..._common.values import Problem, as_bool
 from .declared import class_of, wanted_role
+from .ingress_migration import STAGES
 from .normal import Spec, normalise
 from .rke2_config import keys_for_role, listed, tidied
 
@@ -62,9 +63,11 @@ def settings(spec: Spec, role: str, class_name: str = "", host: str = "") -> Set
     found.role = role
     if role not in ("server", "agent"):
         return found
+    stage = STAGES.get(spec["ingress_migration"])
     sources: list[tuple[str, Mapping[str, Any] | None]] = [
         ("slipway_rke2.config", keys_for_role(rke2["config"], role)),
         (f"slipway_rke2.{role}_config", rke2[f"{role}_config"]),
+        ("slipway_ingress_migration", {"ingress-controller": list(stage)} if stage and role == "server" else {}),
         (f"slipway_classes.{class_name}.rke2_config", (spec["classes"].get(class_name) or {}).get("rke2_config")),
         (f"slipway_hosts.{host}.rke2_config", (spec["hosts"].get(host) or {}).get("rke2_config")),
     ]

@@ -14,6 +14,17 @@ MACHINE_ROLES = ROLES + ("spare",)
 DAYS = ("mo", "tu", "we", "th", "fr", "sa", "su")
 # The same chart as the role kured takes from its project's repository, which a mirror can't copy as it is.
 KURED_CHART_URL = "https://github.com/kubereboot/charts/releases/download/kured-6.1.0/kured-6.1.0.tgz"
+# The manifests that the add-ons' projects publish, in the versions that this collection was tried with.
+_RAW = "https://raw.githubusercontent.com"
+ADDON_URLS = {
+    "metallb": f"{_RAW}/metallb/metallb/v0.16.2/config/manifests/metallb-native.yaml",
+    "local-path": f"{_RAW}/rancher/local-path-provisioner/v0.0.37/deploy/local-path-storage.yaml",
+    "proxmox-csi": f"{_RAW}/sergelogvinov/proxmox-csi-plugin/v0.17.0/docs/deploy/proxmox-csi-plugin-release.yml",
+    "flux": "https://github.com/fluxcd/flux2/releases/download/v2.9.5/install.yaml",
+    "argocd": f"{_RAW}/argoproj/argo-cd/v3.6.2/manifests/install.yaml",
+}
+# Beside RKE2's own images, so that a registry that mirrors those has it too.
+BUSYBOX = "rancher/mirrored-library-busybox:1.37.0"
 
 # Names below slipway_ that are not the user's: playbooks set them, or hosts carry them.
 INTERNAL = frozenset(("slipway_machine", "slipway_machines", "slipway_provisioned"))
@@ -792,6 +803,84 @@ VARIABLES: dict[str, Field] = {
             example=[{"url": "http://mirror.example.com/rocky/$releasever/BaseOS/$basearch/os"}],
         ),
     ),
+    "slipway_services": _dict(
+        "Addresses for services of type LoadBalancer, from the machines' network.",
+        part="Applications",
+        addresses=_any(
+            "`last/27` for the last 32 addresses, a network, a range `FIRST-LAST`, or a list of these. Or such lists by"
+            " the names of pools; beside one called `default`, the others serve only services that ask for them.",
+            example="last/27",
+        ),
+        by=_str(
+            "The program that answers for them.",
+            choices=("metallb", "cilium"),
+            default_text="`cilium` where that is the `cni`, else `metallb`",
+        ),
+    ),
+    "slipway_storage": _dict(
+        "Storage classes for volumes.",
+        proxmox=_dict(
+            "The class `proxmox`: disks of Proxmox VE, which follow their pods. It needs `slipway_storage_api`.",
+            storage=_str("Storage of the disks.", "storage", example="local-lvm"),
+        ),
+        local=_dict(
+            "The class `local-path`: folders on the nodes, to which their pods are bound.",
+            path=_str("Folder on each node.", "path", example="/var/lib/volumes"),
+        ),
+        default=_bool("Make the class the default one; of both, `proxmox`.", default=True),
+    ),
+    "slipway_storage_api": _dict(
+        "The connection of the driver for volumes, with a token of its own; `setup_proxmox` writes it.",
+        api_host=_str("Host, as pods reach it; of several the first.", example="pve1.example.com"),
+        api_port=_int("Port.", 1, 65535, default_text="8006"),
+        api_user=_str("User with realm.", example="slipway@pve"),
+        api_token_id=_str("Name of the token.", example="prod-volumes"),
+        api_token_secret=_str("Its secret; keep it in a vault.", secret=True),
+        validate_certs=_bool("Check the certificate.", default_text="true"),
+        ca_path=_str("File on the controller with the CA that signed the certificate."),
+        fingerprint=_str("Not enough for the driver: it needs `ca_path`.", "fingerprint"),
+    ),
+    "slipway_gitops": _dict(
+        "Argo CD or Flux, and the repository that it follows. Both are set up once; then git is their owner.",
+        tool=_str("The tool.", choices=("flux", "argocd"), example="flux"),
+        source=_dict(
+            "The repository to begin with; the controller has to reach it as well.",
+            url=_str("Its URL.", "git_url", example="https://git.example.com/team/cluster.git"),
+            branch=_str("Its branch, and the target's.", default="main"),
+            path=_str("Its folder; Argo CD gets an application for each folder in it.", default=".", example="apps"),
+        ),
+        target=_dict(
+            "A repository inside the cluster. `site` moves there once it has the source's commit, and never back.",
+            url=_str("Its URL, as pods reach it.", "git_url"),
+            key=_str("Its key.", secret=True, default_text="`slipway_gitops.key`"),
+        ),
+        key=_str("A private key for `ssh://`, or a token for `https://`; keep it in a vault.", secret=True),
+        user=_str("The token's user.", default="git"),
+        known_hosts=_str("For `ssh://`: the servers' host keys, as `ssh-keyscan` prints them."),
+    ),
+    "slipway_addon_urls": _dict(
+        "Other manifests than those that this collection was tried with: another version, or your own copy.",
+        **{name: _str("Its URL.", "url", default=url) for name, url in ADDON_URLS.items()},
+    ),
+    "slipway_ingress_migration": _str(
+        "The stage on the way from ingress-nginx to Traefik, in the place of `ingress-controller`. Only"
+        " `migrate_ingress` takes a cluster to another one.",
+        choices=("beside", "switched", "done"),
+    ),
+    "slipway_verify": _dict(
+        "What `verify` tries with pods. Other verbs try it after a node has joined, booted or got another version.",
+        image=_str("An image of busybox, also for the class `local-path`.", default_text=f"`docker.io/{BUSYBOX}`"),
+        outside_name=_str(
+            "A name that pods have to resolve where a server does.",
+            "domain",
+            default_text="that of RKE2's release server; none with a mirror or a proxy",
+        ),
+        skip=_list(
+            "Checks to leave out; `pods` leaves out all.",
+            _str(choices=("pods", "service", "dns", "outside", "volume", "address")),
+        ),
+        timeout=_str("All checks must have passed after this time.", "duration", default="3m"),
+    ),
     "slipway_kubeconfig": _str(
         "File on the controller for the fetched kubeconfig (mode 0600); it holds an administrator's key.",
         default_text="`<cluster>.kubeconfig` in the current folder",
@@ -830,11 +919,17 @@ VARIABLES: dict[str, Field] = {
     ),
     "slipway_confirm": _list(
         "Names, once more: of the hosts for `delete_host` and `reinstall_host`, of the cluster for `destroy`"
-        " and `restore`.",
+        " and `restore`, and for what `migrate_ingress` and `slipway_gitops_reset` ask about.",
         example=["prod-agent3"],
     ),
     "slipway_accept_pod_loss": _bool(
         "`delete_host`: delete pods that can't be moved, with the data in their `emptyDir` volumes.", default=False
+    ),
+    "slipway_accept_volume_loss": _bool(
+        "`delete_host`, `repair`: delete hosts although volumes lie on their disks.", default=False
+    ),
+    "slipway_gitops_reset": _bool(
+        "`site`: write the root object of Argo CD or Flux anew, for the source; with `slipway_confirm`.", default=False
     ),
     "slipway_replace": _bool(
         "`delete_host`: a declared host shall come back empty on the next `site`. `repair`: replace what"

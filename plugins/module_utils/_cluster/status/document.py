@@ -51,6 +51,7 @@ def cluster_status(looks: Looks) -> dict[str, Any]:
         },
         "locks": {"run": _run_lock(given["record"]), "reboot": reboot_lock(given["daemonset"], given["at"])},
         "quarantined": [{"machine": name, "reason": str(reasons.get(name) or "")} for name in natural_sort(barred)],
+        "addons": _addons(given.get("addons") or {}),
         "restoring": str(record.get("restoring") or ""),
         # Without the list of what there is, everything would look as if it had to be made.
         "site": site_steps(given) if given["proxmox"]["asked"] else [],
@@ -70,6 +71,18 @@ def _foreign(machine: Mapping[str, Any]) -> dict[str, Any]:
         "vmid": machine["vmid"],
         "pve_node": machine["node"] or "",
         "copy_of": int(original) if original and original.isdigit() else None,
+    }
+
+
+def _addons(answer: Mapping[str, Any]) -> dict[str, Any]:
+    """From rke2_addons in check mode."""
+    shown = ("name", "summary", "repository", "problems")
+    present = [each for each in answer.get("addons", []) if each["verb"] != "install"]
+    return {
+        "installed": [{key: each[key] for key in shown} for each in present],
+        "refusals": answer.get("refusals", []),
+        "notes": answer.get("notes", []),
+        "problem": str(answer.get("msg") or "") if "addons" not in answer else "",
     }
 
 

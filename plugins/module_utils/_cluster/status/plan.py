@@ -8,7 +8,7 @@ from typing import Any
 
 from ..._common.values import grouped, natural_sort
 
-VERBS = ("create", "start", "change", "configure", "join", "label", "delete")
+VERBS = ("create", "start", "change", "configure", "join", "label", "install", "uninstall", "delete")
 
 
 def cluster_plan(status: Mapping[str, Any], max_deletes: int = 0, max_reboots: int | None = None) -> dict[str, Any]:
@@ -17,7 +17,7 @@ def cluster_plan(status: Mapping[str, Any], max_deletes: int = 0, max_reboots: i
     machines = grouped((step["machine"], {"verb": step["verb"], "text": step["text"]}) for step in steps)
     deletes = [step["machine"] for step in steps if step["verb"] == "delete"]
     reboots = natural_sort({each["machine"] for each in others if each["verb"] == "reboot"})
-    refusals = []
+    refusals = list(status["addons"]["refusals"])
     if len(deletes) > max_deletes:
         refusals.append(f"{', '.join(deletes)} would be deleted, and slipway_purge allows {max_deletes}")
     if max_reboots is not None and len(reboots) > max_reboots:

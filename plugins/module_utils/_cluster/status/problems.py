@@ -215,6 +215,20 @@ def _drift(document: Document) -> Iterator[Problem]:
         yield problem("attention", ", ".join(names), *words)
 
 
+def _addons(document: Document) -> Iterator[Problem]:
+    addons = document["addons"]
+    for each in addons["installed"]:
+        way_out = "see its pods; site puts back objects that are missing"
+        if each["repository"]:
+            way_out = f"mend it in git; where {each['repository']} is gone for good, see slipway_gitops_reset"
+        for words in each["problems"]:
+            yield problem("trouble", each["name"], words, way_out)
+    for words in filter(None, [addons["problem"], *addons["refusals"]]):
+        yield problem("attention", "add-ons", words, "site would fail there")
+    for words in addons["notes"]:
+        yield problem("attention", "add-ons", words, "site leaves it as it is")
+
+
 def _others(document: Document) -> Iterator[Problem]:
     for each in document["quarantined"]:
         way_out = f"repair -e slipway_target_hosts={each['machine']} tries again, delete_host takes it out"
@@ -232,4 +246,4 @@ def _others(document: Document) -> Iterator[Problem]:
 
 
 # In the order in which they explain each other.
-CHECKS = (_outside, _kubernetes, _etcd, _endpoint, _machines, _certificates, _reboots, _drift, _others)
+CHECKS = (_outside, _kubernetes, _etcd, _endpoint, _machines, _certificates, _reboots, _addons, _drift, _others)

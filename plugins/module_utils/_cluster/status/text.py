@@ -107,6 +107,7 @@ def facts(document: Mapping[str, Any]) -> list[tuple[str, str]]:
         ("version", _versions(document["versions"])),
         ("certificates", _certificates(document["certificates"], document["at"])),
         ("reboots", _reboots(document)),
+        *((each["name"], each["summary"]) for each in document["addons"]["installed"]),
         ("run lock", _run_lock(document["locks"]["run"], document["proxmox"])),
     ]
     return [(name, text) for name, text in found if text]

@@ -77,7 +77,7 @@ def deletion_plan(
     }
     staying = [each["name"] for each in told["loadbalancer_peers"] if forget and each["name"] in connected]
     return {
-        "refusal": _refusal(roles, removal, bool(able)),
+        "refusal": _refusal(roles, removal, bool(able)) or _volume_refusal(removal, wish),
         "arithmetic": removal.get("arithmetic", []) if "server" in roles.values() else [],
         "tags": [name for name in names if known.get(name, {}).get("exists")],
         "leaving": leaving,
@@ -112,6 +112,18 @@ def _refusal(roles: Mapping[str, str], removal: Mapping, answered: bool) -> str:
         f" {'; '.join(removal['arithmetic'])}."
         f" {f'Bring {dead} back, or delete that first.' if dead else 'Join another server first.'}"
         " This can't be forced: without a quorum nothing at all could be taken out or joined afterwards."
+    )
+
+
+def _volume_refusal(removal: Mapping, spec: Mapping) -> str:
+    volumes = removal.get("volumes") or []
+    if not volumes or spec["accept_volume_loss"]:
+        return ""
+    listed = "; ".join(f"{each['claim']} ({each['size']} on {', '.join(each['nodes'])})" for each in volumes)
+    return (
+        f"Volumes lie on the hosts that would be deleted, and no other node can use them: {listed}. Nothing was"
+        " changed. Move their data and delete their claims, or give them up with -e slipway_accept_volume_loss=true;"
+        " their pods then wait until you delete these claims."
     )
 
 

@@ -12,12 +12,15 @@ from typing import Any
 
 from ..._node.nodes import own_defaults
 from ..._proxmox.vm.changes import CLOUD_INIT_KEYS
+from ..addons import desired_addons
 from ..status.machines import MEMBERS, SERVICES, Looks, by_name, units_of
 from .convergence import renewal_reason
 
 # What site does not touch.
 LEFT_ALONE = ("leaving", "quarantined")
 LONGEST = 40
+# "change" and "delete" are said of machines.
+ADDON_VERBS = {"install": "install", "change": "configure", "remove": "uninstall"}
 
 
 def step(name: str, verb: str, text: str) -> dict[str, str]:
@@ -25,9 +28,17 @@ def step(name: str, verb: str, text: str) -> dict[str, str]:
 
 
 def site_steps(looks: Looks) -> list[dict[str, str]]:
-    """Each with the machine, a verb (create, start, change, join, configure, label, delete) and what it is about."""
+    """Each with the machine or add-on, one of the verbs of status/plan.py, and what it is about."""
     found = [each for machine in looks["machines"] for each in _of_machine(machine, looks)]
+    found += [step(each["name"], ADDON_VERBS[each["verb"]], each["text"]) for each in _addons(looks) if each["verb"]]
     return found + [step(name, "delete", "no longer declared (slipway_purge)") for name in looks["purge"]]
+
+
+def _addons(looks: Looks) -> list[Mapping[str, Any]]:
+    """As the module that would change them has told; before there is a cluster, all that are declared."""
+    if any(machine["role"] == "server" and machine["state"] == "joined" for machine in looks["machines"]):
+        return looks.get("addons", {}).get("addons", [])
+    return [{**each, "verb": "install"} for each in desired_addons(looks["spec"])]
 
 
 def _of_machine(machine: Mapping[str, Any], looks: Looks) -> Iterator[dict[str, str]]:

@@ -21,6 +21,7 @@ class Verb:
     builds: bool = False  # may make machines, so Proxmox VE has to have what they need
     installs: bool = False  # may install RKE2, so its release has to be there
     takes: bool = False  # may make members of machines of the inventory, so these have to be fit for it
+    addons: bool = False  # installs add-ons or tells what that would meet, so they are checked from outside
     works_offline: bool = False  # takes the hosts from slipway_inventory_file where that exists
     asks_proxmox: bool = True  # and looks at the machines of the inventory
     patient: bool = True  # ends when Proxmox VE or the boot server is silent; else that is a finding
@@ -30,14 +31,15 @@ class Verb:
 
 
 VERBS = {
-    "site": Verb(creates=True, builds=True, installs=True, takes=True, choose=choice.purged_hosts),
+    "site": Verb(creates=True, builds=True, installs=True, takes=True, addons=True, choose=choice.purged_hosts),
     "provision": Verb(creates=True, builds=True, takes=True),
-    "configure": Verb(creates=True, installs=True, takes=True, works_offline=True),
+    "configure": Verb(creates=True, installs=True, takes=True, addons=True, works_offline=True),
     "add_host": Verb(creates=True, builds=True, choose=choice.added_hosts, scope=scope.new_hosts),
     "join_host": Verb(installs=True, takes=True, choose=choice.joining_hosts, scope=scope.joining_hosts),
     "delete_host": Verb(choose=choice.deleted_hosts, scope=scope.leaving_hosts),
     "reinstall_host": Verb(builds=True, choose=choice.reinstalled_host, scope=scope.reinstalled_host),
     "upgrade": Verb(installs=True),
+    "migrate_ingress": Verb(installs=True),
     "reboot": Verb(),
     "patch": Verb(),
     "repair": Verb(installs=True, scope=scope.unwell_hosts),
@@ -46,13 +48,16 @@ VERBS = {
     "destroy": Verb(choose=choice.destroyed_hosts),
     "vip_drill": Verb(choose=choice.vip_holders, scope=scope.chosen_hosts),
     "verify": Verb(locks=False, works_offline=True),
-    "preflight": Verb(locks=False, creates=True, builds=True, installs=True, takes=True, choose=choice.shown_hosts),
+    "preflight": Verb(
+        locks=False, creates=True, builds=True, installs=True, takes=True, addons=True, choose=choice.shown_hosts
+    ),
     "plan": Verb(
         locks=False,
         creates=True,
         builds=True,
         installs=True,
         takes=True,
+        addons=True,
         choose=choice.purgeable_hosts,
         scope=scope.reachable_hosts,
     ),

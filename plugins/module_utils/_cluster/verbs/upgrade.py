@@ -231,16 +231,25 @@ def unlike(running: Mapping[str, Any], wanted: Mapping[str, Any]) -> str:
     return ""
 
 
-def ingress_refusals(nodes: Sequence[Node], hosts: Mapping[str, Host], target: str) -> list[str]:
-    """A cluster from before 1.36 has ingress-nginx without saying so, and loses it."""
+def ingress_refusals(
+    nodes: Sequence[Node], hosts: Mapping[str, Host], target: str, ingress: Mapping[str, Any]
+) -> list[str]:
+    """A cluster from before 1.36 has ingress-nginx without saying so, and loses it. ingress: of rke2_ingress_info."""
     told = [host["declared"] for host in hosts.values() if isinstance(host.get("declared"), Mapping)]
     before = min((minor(node["version"]) for node in nodes if is_server(node)), default=0)
-    if not before < NGINX_BESIDE_MINOR <= minor(target) or all("ingress-controller" in each for each in told):
+    if not before < NGINX_BESIDE_MINOR <= minor(target):
+        return []
+    if list(ingress.get("controllers", ())) == ["ingress-nginx"] and ingress["ingresses"]:
+        return [
+            f"from 1.{NGINX_BESIDE_MINOR} on ingress-nginx runs only beside Traefik, and it alone serves"
+            f" {', '.join(each['name'] for each in ingress['ingresses'])}. Run migrate_ingress first"
+        ]
+    if all("ingress-controller" in each for each in told):
         return []
     return [
         f"from 1.{NGINX_BESIDE_MINOR} on ingress-nginx runs only beside Traefik, and which of them this cluster has is "
-        "not declared. Set slipway_rke2.config.ingress-controller: [traefik, ingress-nginx] to move to Traefik, "
-        "traefik if you have, or none"
+        "not declared. Move to Traefik with migrate_ingress; or set slipway_rke2.config.ingress-controller: traefik if "
+        "you have it, or none"
     ]
 
 
@@ -276,7 +285,11 @@ def health_refusals(
 
 
 def upgrade_plan(
-    nodes: Sequence[Node], hosts: Mapping[str, Host], target: str, rebooting: Sequence[str] = ()
+    nodes: Sequence[Node],
+    hosts: Mapping[str, Host],
+    target: str,
+    rebooting: Sequence[str] = (),
+    ingress: Mapping[str, Any] | None = None,
 ) -> dict[str, Any]:
     """{steps, refusals}: the nodes to touch and why, and everything that forbids it, each with the way out."""
     if not nodes:
@@ -289,7 +302,7 @@ def upgrade_plan(
     refusals = [
         *version_refusals(nodes, touched, target),
         *lasting_refusals(hosts),
-        *ingress_refusals(nodes, hosts, target),
+        *ingress_refusals(nodes, hosts, target, ingress or {}),
         *cgroup_refusals(nodes, hosts, touched, target),
         *health_refusals(nodes, planned, rebooting),
     ]

@@ -19,7 +19,7 @@ from ..api.endpoints import presented_fingerprint
 from ..api.errors import AuthFailed, CertificateError, TagsRestricted
 from ..api.privileges import ROLE_NAMES, Needs, grants, missing_privileges, parse_version
 from ..api.resources import read_resources
-from .access_file import AccessFile
+from .access_file import STORAGE_VARIABLE, VARIABLE, AccessFile
 from .admin import Step, administering
 
 USER_COMMENT = "Made by slipway.cluster"
@@ -31,7 +31,11 @@ REGENERATE = "Set regenerate: true to give the token a new secret, which ends wh
 def change_access(client: Client, options: t.Mapping[str, t.Any], check: bool) -> dict[str, t.Any]:
     """What proxmox_access returns."""
     access = Access(client, options)
-    file = AccessFile(options["token_file"]) if options["token_file"] else None
+    file = (
+        AccessFile(options["token_file"], STORAGE_VARIABLE if options["volumes"] else VARIABLE)
+        if options["token_file"]
+        else None
+    )
     if options["state"] == "absent":
         return access.remove(file, check)
     result = access.provide(file, options["regenerate"], check)
@@ -138,7 +142,8 @@ class Access:
             if file is None:
                 raise Refused(
                     f"the token {self.token_id} has to be made, and there is no file for its secret",
-                    way_out="Set token_file, with setup_proxmox by -e proxmox_host_token_file=FILE.",
+                    way_out="Set token_file, with setup_proxmox by -e proxmox_host_"
+                    + ("storage_token_file=FILE.yml." if self.needs.volumes else "token_file=FILE."),
                 )
             file.read()
             file.refuse_unwritable()
@@ -192,7 +197,7 @@ class Access:
         plain = [name for name in self.needs.bridges if "/" not in name]
         problems = []
         for what, names, known in (
-            ("storage", [*self.needs.storages, *self.needs.image_storages], storages),
+            ("storage", [*self.needs.storages, *self.needs.image_storages, *self.needs.volumes], storages),
             ("PVE node", self.needs.nodes, nodes),
             # Without a node to ask, nothing is known of bridges.
             ("bridge", plain if online else [], bridges),

@@ -16,7 +16,7 @@ from pathlib import Path
 from ..._common.errors import Refused
 
 HEADER = "# Written by slipway.cluster.proxmox_access. It holds the secret of a Proxmox VE API token: keep it private."
-VARIABLE = "slipway_proxmox_api"
+VARIABLE, STORAGE_VARIABLE = "slipway_proxmox_api", "slipway_storage_api"
 ENVIRONMENT = {
     "api_host": "PROXMOX_HOST",
     "api_port": "PROXMOX_PORT",
@@ -30,12 +30,12 @@ ENVIRONMENT = {
 Values = t.Mapping[str, t.Any]
 
 
-def render(values: Values, yaml: bool) -> str:
+def render(values: Values, yaml: bool, variable: str = VARIABLE) -> str:
     """As text. The YAML is JSON's kind of scalars, so that both are read back without a YAML library."""
     if yaml:
         lines = [
             "---",
-            f"{VARIABLE}:",
+            f"{variable}:",
             *(f"  {key}: {json.dumps(value, ensure_ascii=False)}" for key, value in values.items()),
         ]
         return "\n".join([HEADER, *lines]) + "\n"
@@ -65,10 +65,11 @@ def parse(text: str, yaml: bool) -> dict[str, str]:
 @dataclass(frozen=True)
 class AccessFile:
     path: str
+    variable: str = VARIABLE
 
     @property
     def yaml(self) -> bool:
-        return self.path.endswith((".yml", ".yaml"))
+        return self.variable == STORAGE_VARIABLE or self.path.endswith((".yml", ".yaml"))
 
     def read(self) -> dict[str, str] | None:
         """Its options; None without a file. A file that we did not write is refused, it would be lost."""
@@ -90,7 +91,7 @@ class AccessFile:
         return parse(text, self.yaml)
 
     def is_current(self, values: Values) -> bool:
-        same = self._target.read_text(encoding="utf-8") == render(values, self.yaml)
+        same = self._target.read_text(encoding="utf-8") == render(values, self.yaml, self.variable)
         return same and stat.S_IMODE(self._target.stat().st_mode) == 0o600
 
     def refuse_unwritable(self) -> None:
@@ -115,7 +116,7 @@ class AccessFile:
                 temporary = Path(file.name)
                 try:
                     temporary.chmod(0o600)
-                    file.write(render(values, self.yaml))
+                    file.write(render(values, self.yaml, self.variable))
                     file.flush()
                     os.fsync(file.fileno())
                     temporary.replace(self._target)

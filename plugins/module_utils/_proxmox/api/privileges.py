@@ -66,6 +66,8 @@ class Needs:
     snapshots: bool = False
     # Mapped devices, as their rights have them below /mapping: pci/gpu0.
     mappings: tuple[str, ...] = ()
+    # Storages of the CSI driver. Its token needs nothing else.
+    volumes: tuple[str, ...] = ()
     # Options of VMs that no role of ours allows.
     options: tuple[str, ...] = ()
 
@@ -83,6 +85,7 @@ NEEDS = {
     "bridges": items("Bridges and VNets for network cards. A VNet may be written with its zone, as C(ZONE/VNET)."),
     "nodes": items("PVE nodes. Only C(download) and C(node_status) need rights on them."),
     "mappings": items("Mapped devices, each as its rights have it below C(/mapping), such as V(pci/gpu0) or V(hwrng)."),
+    "volumes": items("Storages for the volumes of Kubernetes. With these the token is the CSI driver's, and no more."),
     "download": flag("Whether PVE nodes download images by themselves."),
     "node_status": flag("Whether the memory of PVE nodes is asked for, to place VMs by it."),
     "delete_images": flag(
@@ -135,7 +138,13 @@ SNAPSHOT = Role(
     (Privilege("VM.Snapshot", "make snapshots"), Privilege("VM.Snapshot.Rollback", "go back to snapshots")),
 )
 MAPPING = Role("SlipwayMapping", (Privilege("Mapping.Use", "use mapped devices"),))
+VOLUME_USE = Role(
+    "SlipwayVolumeUse", (Privilege("VM.Audit", "find the VMs"), Privilege("VM.Config.Disk", "attach volumes"))
+)
+VOLUME = Role("SlipwayVolume", (*_DISK, Privilege("Datastore.Allocate", "delete volumes")))
 ROLE_NAMES = {
+    VOLUME_USE.name,
+    VOLUME.name,
     vm_role(RELEASE_9).name,
     *(role.name for role in (DISK, IMAGE, BRIDGE, DOWNLOAD, NODE_STATUS, IMAGE_DELETE, SNAPSHOT, MAPPING)),
 }
@@ -208,6 +217,10 @@ def grants(needs: Needs, version: tuple[int, ...]) -> list[Grant]:
     found: list[Grant] = []
     pool_path = f"/pool/{needs.pool}" if needs.pool else ALL_VMS
     pool = f"pool {needs.pool}" if needs.pool else "all VMs"
+    if needs.volumes:
+        found.append(Grant(pool_path, VOLUME_USE, pool, (ALL_VMS,) if needs.pool else ()))
+        found.append(Grant("/nodes", NODE_STATUS, "all PVE nodes"))  # the driver asks each, since its version 0.16
+        return found + [Grant(f"/storage/{storage}", VOLUME, f"storage {storage}") for storage in needs.volumes]
     found.append(Grant(pool_path, vm_role(version), pool, (ALL_VMS,) if needs.pool else ()))
     if needs.snapshots:
         found.append(Grant(pool_path, SNAPSHOT, pool, (ALL_VMS,) if needs.pool else ()))

@@ -105,6 +105,7 @@ class Containers:
         cri = "io.containerd.cri.v1"
         options = {
             f"plugins.'{cri}.images'.pinned_images": {"sandbox": PAUSE},
+            f"plugins.'{cri}.images'.registry": {"config_path": str(self.store() / "images/hosts")},
             f"plugins.'{cri}.runtime'": {"disable_cgroup": not self.limits, "disable_apparmor": True},
             f"plugins.'{cri}.runtime'.cni": {
                 "bin_dirs": [str(Path(self.binary("runc")).resolve().parents[1] / "cni"), "/opt/cni/bin"],
@@ -128,13 +129,16 @@ class Containers:
         argv = [self.binary("ctr"), "--address", SOCKET, "--namespace", "k8s.io", *arguments]
         return subprocess.run(argv, check=True, capture_output=True, text=True, timeout=300).stdout
 
+    def store(self) -> Path:
+        return Path(self.binary("runc")).resolve().parents[2]
+
     def ready(self) -> bool:
         return self.images.is_set()
 
     def import_images(self) -> None:
         """From the store, in the place of a registry; those of an earlier start are still there."""
         noted = self.folder / "imported"
-        archive = Path(self.binary("runc")).resolve().parents[2] / "images/images.tar"
+        archive = self.store() / "images/images.tar"
         stamp = str(archive.stat().st_mtime_ns)
         begun = time.monotonic()
         while not self.images.is_set() and not self.node.stopping.wait(0.1):

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 ADDONS = "/apis/k3s.cattle.io/v1/namespaces/kube-system/addons"
 INTERVAL = 3.0  # 15 s in RKE2
-PACKAGED = ("rke2-coredns", "rke2-metrics-server", "rke2-ingress-nginx", "rke2-runtimeclasses")
+PACKAGED = ("rke2-coredns", "rke2-metrics-server", "rke2-ingress-nginx", "rke2-traefik", "rke2-runtimeclasses")
 
 # Whichever is asked for, pods get flannel's network.
 NETWORKS = ("rke2-canal", "rke2-calico", "rke2-cilium", "rke2-flannel")
@@ -36,18 +36,28 @@ NETWORK_PLUGINS = {
 NETWORK = {"flannel": {"enableNFTables": True, "cniConf": json.dumps(NETWORK_PLUGINS)}}
 
 
-def packaged_charts(cni: list[str], disabled: list[str]) -> list[str]:
+# Ingress controllers cost time that most tests don't need to spend. They run where the servers have this manifest,
+# whose text names the store's folder with their charts (tests/lab/kubernetes/extras.py).
+WITH_INGRESS = "slipway-declared-lab-ingress.yaml"
+INGRESS = ("rke2-ingress-nginx", "rke2-traefik")
+
+
+def packaged_charts(cni: list[str], disabled: list[str], ingress: list[str] | None = None) -> list[str]:
     networks = [f"rke2-{name}" for item in cni for name in item.split(",") if name not in ("", "none")]
     off = {name for item in disabled for name in item.split(",")}
+    chosen = [f"rke2-{name}" for item in ingress or ["ingress-nginx"] for name in item.split(",")]
+    off |= set(INGRESS) - set(chosen)
     return [name for name in (*networks, *PACKAGED) if name not in off]
 
 
-def chart(name: str, values: dict[str, str]) -> str:
+def chart(name: str, values: dict[str, str], extra: str = "") -> str:
     """As RKE2 ships them, with the archive inside. Without one the Helm controller leaves them alone."""
     spec: dict[str, Any] = {"bootstrap": True, "set": values}
     archive = IMAGES / f"charts/{name}.tgz"
     if name in NETWORKS:
         spec["valuesContent"], archive = json.dumps(NETWORK), IMAGES / "flannel/chart.tgz"
+    if name in INGRESS and extra:
+        spec, archive = {}, IMAGES / extra / f"{name}.tgz"
     if archive.exists():
         spec["chartContent"] = base64.b64encode(archive.read_bytes()).decode()
     meta = {"name": name, "namespace": "kube-system"}
@@ -55,14 +65,18 @@ def chart(name: str, values: dict[str, str]) -> str:
 
 
 def write_packaged(server: Server, directory: Path) -> None:
-    wanted = packaged_charts(server.config["cni"], server.config.get("disable") or [])
+    wanted = packaged_charts(
+        server.config["cni"], server.config.get("disable") or [], server.config.get("ingress-controller")
+    )
+    marker = directory / WITH_INGRESS
+    extra = yaml.safe_load(marker.read_text())["data"]["folder"] if marker.exists() else ""
     values = {
         "global.clusterDNS": server.service_address(10),
         "global.clusterDomain": server.config["cluster-domain"],
         "podCidr": server.cluster["clusterCIDR"],
     }
     for name in wanted:
-        pki.write(directory / f"{name}.yaml", chart(name, values))
+        pki.write(directory / f"{name}.yaml", chart(name, values, extra))
     for name in PACKAGED:
         if name not in wanted and (directory / f"{name}.yaml").exists():
             (directory / f"{name}.yaml").unlink()
