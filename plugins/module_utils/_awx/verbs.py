@@ -81,7 +81,9 @@ VERBS: dict[str, Verb] = {
         by=ADMINS,
     ),
     "migrate_ingress": Verb(
-        "Take the cluster to the declared stage on the way from ingress-nginx to Traefik.", may_ask=LOCKED, by=ADMINS
+        "Take the cluster to the declared stage on the way from ingress-nginx to Traefik.",
+        may_ask=("slipway_confirm", *LOCKED),
+        by=ADMINS,
     ),
     "reboot": Verb(
         "Reboot the machines, one after the other.",

@@ -236,7 +236,8 @@ class Probe:
         code, out, error = self.kubectl.try_call("logs", "-n", NAMESPACE, pod["metadata"]["name"])
         if code:
             return {"pods": f"its pod's log can't be read: {error.strip()}"}
-        last = dict(line.partition(": ")[::2] for line in out.splitlines())
+        # busybox's timeout has a word of its own for it.
+        last = dict(line.replace("Terminated", "no answer").partition(": ")[::2] for line in out.splitlines())
         names = {"inside": self.inside, "outside": self.options["outside_name"]}
         return {
             check: f"{FAILURES[check].format(**names)} ({last.get(check) or 'no answer'})"

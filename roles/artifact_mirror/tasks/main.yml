@@ -36,7 +36,9 @@
 
 - name: Fetch the container images of add-ons
   ansible.builtin.script:
-    cmd: fetch_images.sh {{ [artifact_mirror_dir, item.archive, item.image | default(''), item.manifest | default('')] | map('quote') | join(' ') }}
+    cmd: >-
+      fetch_images.sh {{ artifact_mirror_dir | quote }} {{ item.archive | quote }}
+      {{ item.image | default('') | quote }} {{ item.manifest | default('') | quote }}
     creates: "{{ artifact_mirror_dir }}/{{ item.archive }}.sha256"
   loop: "{{ artifact_mirror_images }}"
   loop_control:

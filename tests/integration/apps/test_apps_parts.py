@@ -72,6 +72,8 @@ def test_verify_says_what_users_would_miss_and_leaves_nothing(apps):
 
 @pytest.mark.parametrize("tool", ["flux", "argocd"])
 def test_each_part_comes_after_a_killed_run_and_goes_without_a_trace(apps, tool):
+    if not apps.lab.kubeconfig.exists():
+        apps.run("site")
     apps.apply(INNER)
     apps.push("private-inner.git")
     before = apps.names(EVERYTHING)

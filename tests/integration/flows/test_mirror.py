@@ -18,8 +18,12 @@ pytestmark = [pytest.mark.lab, pytest.mark.long]
 
 ADDRESS = "192.0.2.90"
 NODES = ("home-server1", "home-agent1")
-# Where the registry of kured's image is in the lab.
-REGISTRIES = '[[registry]]\nprefix = "ghcr.io"\nlocation = "192.0.2.1:8080"\ninsecure = true\n'
+BUSYBOX = "docker.io-rancher-mirrored-library-busybox-1.37.0.tar"
+# Where the registries of kured's image and of busybox are in the lab.
+REGISTRIES = "".join(
+    f'[[registry]]\nprefix = "{name}"\nlocation = "192.0.2.1:8080"\ninsecure = true\n'
+    for name in ("ghcr.io", "docker.io")
+)
 
 
 @pytest.fixture
@@ -73,5 +77,9 @@ def test_a_cluster_from_a_mirror_alone(lab):
     assert [node["ready"] for node in lab.nodes()] == [True, True]
     for node in NODES:
         images = lab.on(node, "sudo ls /var/lib/rancher/rke2/agent/images").split()
-        assert images == ["kured-6.1.0.images.tar", "rke2-images.linux-amd64.tar.zst"]
+        assert images == [BUSYBOX, "kured-6.1.0.images.tar", "rke2-images.linux-amd64.tar.zst"]
+    # The stand-in has its images from elsewhere, so containerd itself says what it makes of the mirror's archive.
+    ctr = "sudo /var/lib/rancher/rke2/bin/ctr --address /run/k3s/containerd/containerd.sock --namespace test images"
+    lab.on(NODES[0], f"{ctr} import --local /var/lib/rancher/rke2/agent/images/{BUSYBOX}")
+    assert lab.on(NODES[0], f"{ctr} list --quiet").split() == ["docker.io/rancher/mirrored-library-busybox:1.37.0"]
     assert run("site", slipway_mirror=f"http://{ADDRESS}:8080").changed == 0

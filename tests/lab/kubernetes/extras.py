@@ -114,7 +114,7 @@ def flux(target: Path) -> None:
 
 
 def argocd(target: Path) -> None:
-    """Its git and ssh are this machine's. Dex is an empty image: without a configuration it is never started."""
+    """Its git and ssh are this machine's. Dex only has to be there: without a configuration it is never started."""
     root, busybox = target / "root", {"bin/busybox": str(store.store_path() / images.BUSYBOX["bin/busybox"])}
     programs.unpack([f"{name}/bookworm" for name in ("redis-tools", "libjemalloc2", "liblzf1", "libatomic1")], root)
     server = {"bin/redis-server": str(root / "usr/bin/redis-check-rdb")}
@@ -122,10 +122,11 @@ def argocd(target: Path) -> None:
     helper = Path(programs.run(["git", "--exec-path"]).strip()) / "git-remote-http"
     tools = {"bin/git": "/usr/bin/git", "bin/ssh": "/usr/bin/ssh", "bin/git-remote-http": str(helper)}
     parts = ("server", "repo-server", "application-controller", "applicationset-controller", "notifications")
-    start = '#!/bin/sh\nARGOCD_BINARY_NAME=${0##*/} ARGOCD_GPG_ENABLED=false exec /usr/local/bin/argocd "$@"\n'
+    start = '#!/bin/sh\n{}ARGOCD_GPG_ENABLED=false exec /usr/local/bin/argocd "$@"\n'
     scripts = {
-        **{f"usr/local/bin/argocd-{name}": start for name in parts},
-        "bin/argocd": start,
+        **{f"usr/local/bin/argocd-{name}": start.format(f"ARGOCD_BINARY_NAME=argocd-{name} ") for name in parts},
+        "bin/argocd": start.format(""),
+        "bin/git-verify-wrapper.sh": (_built("argocd") / "hack/git-verify-wrapper.sh").read_text(),
         "bin/start": '#!/bin/sh\nexec "$@"\n',
         "etc/passwd": "argocd:x:999:999::/tmp:/bin/sh\n",
     }
@@ -133,7 +134,7 @@ def argocd(target: Path) -> None:
     made = {
         "argoproj": Image(["/bin/start"], files, {**images.SHELL, **images.TOOLS}, scripts, user="999"),
         "redis": Image(["/bin/redis-server"], redis, {}, {}),
-        "dex": Image(["/bin/true"], busybox, user="1001"),
+        "dex": Image(["/bin/true"], busybox, scripts={"bin/dex": "#!/bin/sh\nexit 1\n"}, user="1001"),
     }
     _publish(target, "argocd", (_built("argocd") / "manifests/install.yaml").read_text(), made)
     shutil.rmtree(root)

@@ -127,6 +127,7 @@ def test_the_mirror_has_whatever_a_cluster_asks_it_for(rke2):
     has = {unquote(urlsplit(url).path) for each in content["files"] for url in each.values() if "://" in url}
     has |= {unquote(urlsplit(url).path) for url in content["texts"]}
     has |= {unquote(urlsplit(url).path).replace(".tgz", ".images.tar") for url in content["charts"]}
+    has |= {f"/{each['archive']}" for each in content["images"]}
 
     spec = public(given)
     asked = [each["url"] for each in node_images(spec, VERSION)]

@@ -28,10 +28,11 @@ def test_kured_goes_once_and_only_ours(tmp_path):
     kubectl.write_text(f'#!/bin/sh\necho "$@" | tee -a {log}\n')
     kubectl.chmod(0o755)
     found = yaml.safe_load((TOP / "playbooks/phases/addons.yml").read_text())
-    (play,) = [each for each in found if each["name"] == "Reboot daemon"]
+    (play,) = [each for each in found if each["name"] == "Reboot daemon and add-ons"]
     given = {
         "slipway__run": {"folder": str(tmp_path)},
-        "slipway_kured": False,
+        "slipway_has_kured": False,
+        "slipway_addons": {},
         "kured_data_dir": str(tmp_path),
         "slipway_machine": {"state": "joined"},
     }

@@ -418,7 +418,7 @@ CASES: dict[str, tuple[list[tuple[dict[str, Any], str, str]], list[dict[str, Any
             (
                 config("v1.37.0+rke2r1", ingress_controller="ingress-nginx"),
                 f"{PATH}.ingress-controller",
-                "write [traefik, ingress-nginx]",
+                "with migrate_ingress first",
             ),
             (
                 config("v1.36.4+rke2r1", role="server_config", disable=["rke2-ingress-nginx"]),
