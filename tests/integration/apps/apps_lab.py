@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import json
 import shutil
@@ -93,6 +94,16 @@ class Apps:
 
     def push(self, *names: str) -> str:
         return git_server.push(self.checkout, *(self.repositories / name for name in names))
+
+    def serve_by_ssh(self, machine: str, address: str) -> tuple[str, dict[str, str]]:
+        """Put the repository on a machine: its URL, and key and known_hosts for it."""
+        self.push("ssh.git")
+        packed = subprocess.run(["tar", "-czC", self.repositories, "ssh.git"], capture_output=True, check=True).stdout
+        install = "command -v git || { sudo apt-get update && sudo apt-get install -y --no-install-recommends git; }"
+        self.lab.on(machine, f"base64 -d | tar -xz; {install}", 300, base64.b64encode(packed).decode())
+        host_key = self.lab.on(machine, "cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub")
+        keys = {"key": Instance(self.lab.name).ssh_key.read_text(), "known_hosts": f"{address} {host_key}"}
+        return f"ssh://admin@{address}/home/admin/ssh.git", keys
 
     def gitops(self, tool: str, **more: Any) -> dict[str, Any]:
         return {"tool": tool, "source": {"url": f"{GIT}/private.git", "path": "apps"}, "key": git_server.TOKEN, **more}

@@ -59,8 +59,9 @@ def test_site_serves_the_page_from_git_and_a_second_one_changes_nothing(apps):
     apps.run("verify")
     assert len(apps.report()["tried"]) == 5
     assert apps.names(KINDS) == before
-    server = "apps-server1"
-    assert apps.lab.on(server, f"sudo grep -rls {git_server.TOKEN} /etc /tmp /home /root /var/log || true") == ""
+    # Not on the command line, which sudo logs.
+    search = "sudo grep -rlsFf - /etc /tmp /home /root /var/log /var/lib/rancher/rke2/server/manifests || true"
+    assert [apps.lab.on(f"apps-server{number}", search, reads=git_server.TOKEN) for number in (1, 2, 3)] == [""] * 3
 
 
 def test_plan_and_site_put_back_what_was_changed_by_hand(apps):

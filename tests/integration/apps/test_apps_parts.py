@@ -78,9 +78,16 @@ def test_each_part_comes_after_a_killed_run_and_goes_without_a_trace(apps, tool)
     apps.push("private-inner.git")
     before = apps.names(EVERYTHING)
     apps.push("public.git")
-    # One repository without a key, and one with its own.
-    repositories = {"source": {"url": f"{GIT}/public.git", "path": "apps"}, "target": {"url": TARGET, "key": TOKEN}}
-    wish = {**BASE, "gitops": {"tool": tool, **repositories}}
+    by_ssh, keys = apps.serve_by_ssh("home-agent1", "192.0.2.71")
+    # Between them: no key, a deploy key and a token.
+    source, target = {
+        "flux": (f"{GIT}/public.git", {"url": by_ssh}),
+        "argocd": (by_ssh, {"url": TARGET, "key": TOKEN}),
+    }[tool]
+    wish = {**BASE, "gitops": {"tool": tool, "source": {"url": source, "path": "apps"}, "target": target, **keys}}
+    if source == by_ssh:
+        other = {**wish["gitops"], "known_hosts": keys["known_hosts"].replace("192.0.2.71", "192.0.2.72")}
+        apps.run("preflight", says="slipway_gitops.known_hosts", gitops=other)
     log = apps.lab.work / "killed.log"
     process, _stats = apps.lab.start("playbooks/site.yml", *apps.arguments(**wish), log=log)
     try:
@@ -89,7 +96,7 @@ def test_each_part_comes_after_a_killed_run_and_goes_without_a_trace(apps, tool)
         kill(process, log)
         apps.lab.on("home-server1", "sudo pkill -9 -f '^/usr/bin/python3[.0-9]*$' || true")
     apps.run("site", **wish)
-    assert [each["repository"] for each in apps.report()["addons"]] == ["", "", TARGET]
+    assert [each["repository"] for each in apps.report()["addons"]] == ["", "", target["url"]]
     wait_for("the page", lambda: apps.fetch(*BY_ADDRESS) == PAGE, 240)
     assert apps.run("site", **wish).changed == 0
 

@@ -8,7 +8,7 @@ import json
 import pytest
 
 from tests.integration.flows.test_flows import ended_well
-from tests.lab.cluster import TOP, Lab
+from tests.lab.cluster import OLD, TOP, Lab
 from tests.lab.machines.daemons import Daemon
 from tests.lab.machines.instance import Instance
 from tests.lab.pve.scenarios import IMAGES
@@ -79,7 +79,7 @@ def test_a_cluster_from_a_mirror_alone(lab):
         images = lab.on(node, "sudo ls /var/lib/rancher/rke2/agent/images").split()
         assert images == [BUSYBOX, "kured-6.1.0.images.tar", "rke2-images.linux-amd64.tar.zst"]
     # The stand-in has its images from elsewhere, so containerd itself says what it makes of the mirror's archive.
-    ctr = "sudo /var/lib/rancher/rke2/bin/ctr --address /run/k3s/containerd/containerd.sock --namespace test images"
+    ctr = f"sudo /opt/rke2-images/{OLD}/bin/ctr --address /run/k3s/containerd/containerd.sock --namespace test images"
     lab.on(NODES[0], f"{ctr} import --local /var/lib/rancher/rke2/agent/images/{BUSYBOX}")
     assert lab.on(NODES[0], f"{ctr} list --quiet").split() == ["docker.io/rancher/mirrored-library-busybox:1.37.0"]
     assert run("site", slipway_mirror=f"http://{ADDRESS}:8080").changed == 0

@@ -16,6 +16,8 @@ import yaml
 
 from tests.integration.pve_host.helpers import ENVIRONMENT, ROOT, read_environment
 from tests.integration.pve_modules.helpers import ADMIN, machine
+from tests.lab.pve.scenarios import IMAGES
+from tests.unit.spec_check.example import SPEC
 
 TOP = Path(__file__).resolve().parents[3]
 BIN = Path(sys.executable).parent
@@ -23,7 +25,7 @@ every_release = pytest.mark.parametrize("simulator", ["8.4", "9.1", "9.2"], indi
 newest = pytest.mark.parametrize("simulator", ["9.2"], indirect=True)
 
 
-def play(host, *arguments, rc=0, credentials=ROOT, cwd=None, **variables):
+def play(host, *arguments, rc=0, credentials=ROOT, cwd=None, verb="setup_proxmox", **variables):
     """Run the playbook; what it printed and how many tasks changed something."""
     options = {**host.connection(), **dict.fromkeys(ROOT), **credentials}
     environment = {name: str(options[key]) for name, key in ENVIRONMENT.items() if options.get(key) is not None}
@@ -32,7 +34,7 @@ def play(host, *arguments, rc=0, credentials=ROOT, cwd=None, **variables):
             str(BIN / "ansible-playbook"),
             "-i",
             str(TOP / "examples/setup_proxmox/inventory.yml"),
-            str(TOP / "playbooks/setup_proxmox.yml"),
+            str(TOP / f"playbooks/{verb}.yml"),
             "-e",
             json.dumps({"proxmox_host_token_file": str(host.file), **variables}),
             *arguments,
@@ -175,5 +177,12 @@ def test_the_driver_for_volumes_gets_a_token_that_may_do_no_more(host):
         ("/storage/local-lvm", "SlipwayVolume"),
     }
     assert play(host, **storage)[1] == 0
+
+    cluster = {**SPEC, **storage, "slipway_release_check": False, "slipway_images": IMAGES}
+    assert "default class proxmox on local-lvm" in play(host, verb="preflight", slipway_storage_api=api, **cluster)[0]
+    # The cluster's own token may much more, but not delete volumes.
+    other = {**api, **{key: read_environment(host.file)[key] for key in ("api_token_id", "api_token_secret")}}
+    text, _changed = play(host, verb="preflight", rc=2, slipway_storage_api=other, **cluster)
+    assert "lacks Datastore.Allocate on /storage/local-lvm" in " ".join(text.split())
     play(host, proxmox_host_state="absent", proxmox_host_storage_token_file=str(file))
     assert not file.exists() and "slipway@pve" not in host.sim.cluster.users.users

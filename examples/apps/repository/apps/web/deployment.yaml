@@ -1,24 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # A page from git, and at /since the time of its first start from a volume; at 192.0.2.230 and as https://web.example.com.
 ---
-apiVersion: v1
-kind: Namespace
-metadata: {name: web}
----
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: page, namespace: web}
-data:
-  index.html: Hello from git
----
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata: {name: data, namespace: web}
-spec:
-  accessModes: [ReadWriteOnce]
-  resources:
-    requests: {storage: 1Gi}
----
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: web, namespace: web}
@@ -45,24 +27,3 @@ spec:
       volumes:
         - {name: page, configMap: {name: page}}
         - {name: data, persistentVolumeClaim: {claimName: data}}
----
-apiVersion: v1
-kind: Service
-metadata:
-  name: web
-  namespace: web
-  annotations: {metallb.io/loadBalancerIPs: 192.0.2.230}
-spec:
-  type: LoadBalancer
-  selector: {app: web}
-  ports: [{port: 80, targetPort: 8080}]
----
-apiVersion: networking.k8s.io/v1
-kind: Ingress
-metadata: {name: web, namespace: web}
-spec:
-  ingressClassName: traefik
-  rules:
-    - host: web.example.com
-      http:
-        paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]
