@@ -49,5 +49,6 @@
   check_mode: true
   changed_when: false
   failed_when: false # that is a finding
+  ignore_unreachable: true
   register: addons_result
   when: slipway_machine.role == 'server' and slipway__members.available | default(false)

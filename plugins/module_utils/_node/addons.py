@@ -127,7 +127,8 @@ class Addons:
             title(each) for each in addon["settings"] if not objects.contains(work.current.get(title(each)), each)
         ]
         for each in self._secrets(addon):
-            differing += [title(each)] * (work.current.get(title(each), {"data": None}).get("data", {}) != each["data"])
+            if title(each) not in work.current or dig(work.current[title(each)], "data") != each["data"]:
+                differing.append(title(each))
         if not work.stored.get("digest"):
             work.verb, work.text = "install", addon["text"]
         elif work.belongs_to_git:
@@ -136,11 +137,8 @@ class Addons:
             work.verb, work.text = "change" if reasons else "", ", ".join(reasons)
         elif work.stored["digest"] != work.digest:
             work.verb, work.text = "change", addon["text"]
-        else:
-            differing += [title(each) for each in work.made if title(each) not in work.current]
-            work.verb, work.text = (
-                ("change", f"put back {', '.join(dict.fromkeys(differing))}") if differing else ("", "")
-            )
+        elif lost := [*differing, *(title(each) for each in work.made if title(each) not in work.current)]:
+            work.verb, work.text = "change", f"put back {', '.join(dict.fromkeys(lost))}"
         return work
 
     def _download(self, work: Work) -> None:

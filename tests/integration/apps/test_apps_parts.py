@@ -109,3 +109,23 @@ def test_each_part_comes_after_a_killed_run_and_goes_without_a_trace(apps, tool)
     wait_for("no volume", lambda: not apps.names("persistentvolumes"))
     apps.run("site")
     assert apps.names(EVERYTHING) == before
+
+
+def test_addresses_change_and_another_owner_is_left_alone(apps):
+    if not apps.lab.kubeconfig.exists():
+        apps.run("site")
+    quick = {"verify": {"skip": ["pods"]}}
+    apps.run("site", services={"addresses": "last/27"}, **quick)
+    apps.kubectl("create service loadbalancer door --tcp=80")
+    wait_for("its address", lambda: "192.0.2.224" in apps.kubectl("get service door"))
+    pools = {"addresses": {"inner": "192.0.2.200-192.0.2.203"}}
+    assert apps.run("site", "--check", services=pools).changed == 1
+    apps.run("site", services=pools, **quick)
+    wait_for("its new address", lambda: "192.0.2.200" in apps.kubectl("get service door"))
+    assert apps.names("ipaddresspools") == {"IPAddressPool metallb-system/inner"}
+
+    apps.kubectl("-n metallb-system label daemonset speaker kustomize.toolkit.fluxcd.io/name=infrastructure")
+    apps.run("site", says="two owners would undo each other", services={"addresses": "last/27"})
+    assert "left to Flux" in apps.run("site", **quick).output
+    assert apps.names("ipaddresspools") == {"IPAddressPool metallb-system/inner"}
+    apps.run("site", says="metallb is in the cluster already, and not from here", services=pools)
