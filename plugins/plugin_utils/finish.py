@@ -151,7 +151,10 @@ def _report(run: Run, phases: list[dict[str, Any]]) -> dict[str, Any]:
     addons, probe = (next(iter(run.registered(name).values()), {}) for name in ("addons_result", "probe_result"))
     report.update(addons=addons.get("addons", []), tried=list(probe.get("passed", {}).values()))
     if state["verb"] == "preflight":
-        report["addons"] = [{**each, "verb": "", "summary": each["text"], "problems": []} for each in _addons(run)]
+        report["addons"] = [
+            {"name": each["name"], "verb": "", "text": "", "summary": each["text"], "problems": []}
+            for each in desired_addons(spec)
+        ]
         report["settings"] = _settings(run)
     differs = {**run.registered("rke2_server_config_differs"), **run.registered("rke2_agent_config_differs")}
     outdated = [name for name, each in differs.items() if each]
@@ -163,10 +166,6 @@ def _report(run: Run, phases: list[dict[str, Any]]) -> dict[str, Any]:
     report["notes"] += [*refusals, *addons.get("notes", []), *probe.get("notes", [])]
     report["next"] = _next_commands(run, report["kubeconfig"], backup)
     return report
-
-
-def _addons(run: Run) -> list[dict[str, str]]:
-    return [{"name": each["name"], "text": each["text"]} for each in desired_addons(run.spec)]
 
 
 def _settings(run: Run) -> dict[str, dict[str, Any]]:
