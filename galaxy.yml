@@ -7,7 +7,7 @@ readme: README.md
 authors:
   - The slipway founders
 description: >-
-  Turn Proxmox VE, bare metal or any three computers into an RKE2 Kubernetes cluster, and live with it:
+  Turn Proxmox VE, bare metal or any three computers into an RKE2 or k3s cluster, and live with it:
   set up, add, join, delete, upgrade and reboot hosts without fear.
 license:
   - GPL-3.0-or-later

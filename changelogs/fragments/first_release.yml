@@ -3,8 +3,8 @@
 release_summary: |
   The first release.
 
-  - ``site`` builds a highly available RKE2 cluster on Proxmox VE, bare metal or the machines of an ordinary inventory, and
-    changes nothing when it runs again.
+  - ``site`` builds a highly available RKE2 or k3s cluster on Proxmox VE, bare metal or the machines of an ordinary inventory,
+    and changes nothing when it runs again.
   - ``add_host``, ``join_host``, ``delete_host``, ``upgrade``, ``patch``, ``reboot`` and ``repair`` keep it so for years.
   - A few variables bring addresses for services, volumes, and Argo CD or Flux; ``migrate_ingress`` leads to Traefik.
   - ``backup`` and ``restore`` bring it back on other machines.

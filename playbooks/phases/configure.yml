@@ -11,7 +11,7 @@
 - name: Load balancers
   ansible.builtin.import_playbook: load_balancers.yml
 
-- name: Install RKE2
+- name: Install Kubernetes
   ansible.builtin.import_playbook: install.yml
 
 - name: Servers

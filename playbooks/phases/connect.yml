@@ -22,3 +22,13 @@
 
     - name: Add the hosts to this run
       ansible.builtin.include_tasks: tasks/apply_plan.yml
+
+- name: Take over a k3s that runs
+  hosts: "{{ 'slipway_taken_over:!localhost' }}"
+  gather_facts: false
+  any_errors_fatal: true
+  max_fail_percentage: 0
+  tasks:
+    - name: Keep other clusters off the machine
+      slipway.cluster.machine_claim:
+        claim: "{{ slipway_claim }}"

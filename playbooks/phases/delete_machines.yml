@@ -24,7 +24,7 @@
   any_errors_fatal: true
   max_fail_percentage: 0
   tasks:
-    - name: Take RKE2 off the machine
+    - name: Take Kubernetes off the machine
       ansible.builtin.import_role:
         name: slipway.cluster.rke2_common
         tasks_from: uninstall

@@ -23,6 +23,7 @@
         peers: "{{ slipway_looks.preflight.peers }}"
         files: "{{ slipway_looks.preflight.files }}"
         disk: "{{ slipway_looks.preflight.disk }}"
+        policy: "{{ slipway_looks.preflight.policy }}"
       register: slipway__look
       ignore_unreachable: true
       when: slipway_looks.preflight | length > 0
@@ -34,7 +35,7 @@
       ignore_unreachable: true
       when: slipway_machine.role == 'server'
 
-    - name: Look at RKE2, and at the server's certificate
+    - name: Look at Kubernetes, and at the server's certificate
       slipway.cluster.rke2_install_info:
         names: "{{ slipway_looks.names }}"
       register: slipway__install
@@ -43,7 +44,7 @@
 
     - name: Read the configuration that new servers have to match
       ansible.builtin.slurp:
-        src: "{{ slipway_distribution.config }}"
+        src: "{{ slipway_names.config }}"
       register: slipway__config
       ignore_unreachable: true
       no_log: true # it may hold secrets

@@ -16,3 +16,4 @@
         artifact_mirror_texts: "{{ slipway__mirror.texts }}"
         artifact_mirror_images: "{{ slipway__mirror.images }}"
         artifact_mirror_charts: "{{ slipway__mirror.charts }}"
+        artifact_mirror_architectures: "{{ slipway__mirror.architectures }}"

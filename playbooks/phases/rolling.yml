@@ -93,10 +93,10 @@
       ansible.builtin.import_role:
         name: slipway.cluster.os_update
 
-    - name: Wait for RKE2
+    - name: Wait for Kubernetes
       slipway.cluster.rke2_member:
         node: "{{ inventory_hostname }}"
-        unit: "{{ slipway_distribution.unit }}"
+        unit: "{{ slipway_names.unit }}"
         wait_for: "{{ ['service', 'api'] if slipway_machine.role == 'server' else ['service'] }}"
         wait_timeout: "{{ slipway_node_timeout }}"
       when: slipway_machine.role != 'spare'

@@ -47,7 +47,7 @@
 
     - name: Read the kubeconfig
       ansible.builtin.slurp:
-        src: "{{ slipway_distribution.kubeconfig }}"
+        src: "{{ slipway_names.kubeconfig }}"
       register: slipway__kubeconfig
       no_log: true
 

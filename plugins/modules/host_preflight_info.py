@@ -53,6 +53,18 @@ cgroup:
   description: Version of its control groups.
   returned: success
   type: int
+memory_cgroup:
+  description: Whether its kernel has the control group for memory.
+  returned: success
+  type: bool
+machine:
+  description: Its architecture, as C(uname -m) tells it.
+  returned: success
+  type: str
+memory:
+  description: MiB that its kernel has to give.
+  returned: success
+  type: int
 firewalld:
   description: Whether firewalld runs.
   returned: success
@@ -62,7 +74,7 @@ selinux:
   returned: success
   type: str
 selinux_policy:
-  description: Whether RKE2's policy for SELinux is loaded.
+  description: Whether O(policy) is loaded.
   returned: success
   type: bool
 udp_ports:
@@ -105,6 +117,7 @@ OPTIONS = {
             "udp": items("UDP ports that have to be reachable, and on which nothing listens yet.", "int"),
         },
     ),
+    "policy": option("The distribution's module for SELinux.", default="rke2"),
     "files": items("Files that have to be there.", "path"),
     "disk": option("Folder on whose disk small writes are timed, but not in check mode. It needn't exist.", default=""),
 }
@@ -113,7 +126,9 @@ OPTIONS = {
 def find_problems(module: AnsibleModule) -> dict:
     p = module.params
     began = time.time()
-    found = preflight.describe(module.run_command, "" if module.check_mode else p["disk"], p["peers"])
+    found = preflight.describe(
+        module.run_command, "" if module.check_mode else p["disk"], p["peers"], policy=p["policy"]
+    )
     missing = [path for path in p["files"] if not Path(path).exists()]
     # The action plugin makes the difference to the controller's clock of it.
     return {**found, "missing_files": missing, "clock": [began, time.time()]}

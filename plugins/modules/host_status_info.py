@@ -60,9 +60,10 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.slipway.cluster.plugins.module_utils._common.module import run
 from ansible_collections.slipway.cluster.plugins.module_utils._common.options import items, option
 from ansible_collections.slipway.cluster.plugins.module_utils._node import machine
+from ansible_collections.slipway.cluster.plugins.module_utils._node.module import DATA_DIR
 
 OPTIONS = {
-    "data_dir": option("RKE2's data directory.", "path", default="/var/lib/rancher/rke2"),
+    "data_dir": DATA_DIR,
     "vip": option("The cluster's virtual address, to see whether this machine holds it.", default=""),
     "names": items("Names and addresses that the certificate of a server's API should be for; see RV(lacking_names)."),
 }

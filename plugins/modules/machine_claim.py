@@ -10,6 +10,7 @@ version_added: 1.0.0
 description:
   - While a machine has a claim, the roles of this collection keep each file that they replace.
   - V(absent) puts these back, switches off the services that the roles brought, and removes the claim. Packages stay.
+  - A k3s that runs there already gets copies of its tokens in the files where the roles look for them.
   - Both are refused on a machine that has another claim.
 author: The slipway founders (@slipway)
 extends_documentation_fragment: [slipway.cluster.attributes.writes, slipway.cluster.options.machine_claim]

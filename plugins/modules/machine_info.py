@@ -32,6 +32,13 @@ occupants:
   description: Another Kubernetes, or containers, on a machine without a claim.
   returned: success
   type: list
+k3s:
+  description: >-
+    A k3s that is set to run here, else empty. C(settings) are from its files, arguments and environment, without
+    secrets; C(authority) is the checksum of its cluster's CA.
+  returned: success
+  type: dict
+  sample: {version: v1.35.7+k3s1, unit: k3s, role: server, settings: {disable: traefik}, has_sqlite: false}
 daemons:
   description: Paths of somebody else's configurations of keepalived and haproxy, by daemon.
   returned: success

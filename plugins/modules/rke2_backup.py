@@ -55,7 +55,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.slipway.cluster.plugins.module_utils._common.module import run
 from ansible_collections.slipway.cluster.plugins.module_utils._common.options import option
 from ansible_collections.slipway.cluster.plugins.module_utils._node import backup, host
-from ansible_collections.slipway.cluster.plugins.module_utils._node.kubectl import DATA_DIR
+from ansible_collections.slipway.cluster.plugins.module_utils._node.module import DATA_DIR
 
 OPTIONS = {
     "state": option(
@@ -69,29 +69,30 @@ OPTIONS = {
     "cluster": option("Name of the cluster, which a restore compares."),
     "node": option("Name of this server, for the manifest.", default=""),
     "folder": option(
-        "Folder for the archive. It is made, and removed, by this module.", "path", default=f"{DATA_DIR}/slipway-backup"
+        "Folder for the archive, which is made and removed; else C(slipway-backup) in O(data_dir).", "path"
     ),
-    "data_dir": option("RKE2's data directory.", "path", default=DATA_DIR),
+    "data_dir": DATA_DIR,
 }
 
 
 def make_backup(module: AnsibleModule) -> dict:
     p = module.params
     machine = host.describe(module.run_command, p["data_dir"])
-    folder = Path(p["folder"])
+    data_dir = machine["data_dir"]
+    folder = Path(p["folder"] or f"{data_dir}/slipway-backup")
     if p["state"] == "absent":
         if module.check_mode:
             return {"changed": folder.exists()}
-        return {"changed": bool(backup.clean(module.run_command, machine, p["data_dir"], folder))}
+        return {"changed": bool(backup.clean(module.run_command, machine, data_dir, folder))}
     if module.check_mode:
         return {"changed": True}
     if p["state"] == "snapshot":
-        snapshot, problem = backup.keep_snapshot(module.run_command, machine["binary"], p["data_dir"], p["name"])
+        snapshot, problem = backup.keep_snapshot(module.run_command, machine["binary"], data_dir, p["name"])
         if problem:
             module.warn(f"Unable to drop old snapshots {p['name']}-*: {problem}")
         return {"changed": True, "path": str(snapshot)}
     about = {"cluster": p["cluster"], "node": p["node"]}
-    path, manifest = backup.make(module.run_command, machine, p["data_dir"], folder, about)
+    path, manifest = backup.make(module.run_command, machine, data_dir, folder, about)
     return {"changed": True, "path": str(path), "manifest": manifest}
 
 

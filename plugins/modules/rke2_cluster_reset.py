@@ -42,11 +42,13 @@ import tempfile
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.slipway.cluster.plugins.module_utils._common.distribution import DISTRIBUTIONS
 from ansible_collections.slipway.cluster.plugins.module_utils._common.errors import doing
 from ansible_collections.slipway.cluster.plugins.module_utils._common.module import run
 from ansible_collections.slipway.cluster.plugins.module_utils._common.options import option
 from ansible_collections.slipway.cluster.plugins.module_utils._node import bundle, host, reset
-from ansible_collections.slipway.cluster.plugins.module_utils._node.kubectl import DATA_DIR, KubeError
+from ansible_collections.slipway.cluster.plugins.module_utils._node.kubectl import KubeError
+from ansible_collections.slipway.cluster.plugins.module_utils._node.module import DATA_DIR
 
 OPTIONS = {
     "archive": option("Archive of M(slipway.cluster.rke2_backup) on this machine.", "path"),
@@ -54,7 +56,7 @@ OPTIONS = {
         "V(absent) removes the archive with the folder that it lies in.", choices=["reset", "absent"], default="reset"
     ),
     "timeout": option("Seconds that the reset may take.", "int", default=900),
-    "data_dir": option("RKE2's data directory.", "path", default=DATA_DIR),
+    "data_dir": DATA_DIR,
 }
 
 
@@ -66,13 +68,13 @@ def reset_cluster(module: AnsibleModule) -> dict:
         if there and not module.check_mode:
             shutil.rmtree(archive.parent)
         return {"changed": there}
-    data_dir = Path(p["data_dir"])
     manifest = None
     if archive:
         with doing(f"restore {archive}"), archive.open("rb") as stream:
             manifest = bundle.check(stream)
     machine = host.describe(module.run_command, p["data_dir"])
-    problems = reset.refusals(machine, host.CONFIG_DIR, manifest)
+    data_dir = Path(machine["data_dir"])
+    problems = reset.refusals(machine, Path(DISTRIBUTIONS[machine["distribution"]].config_dir), manifest)
     if problems:
         raise KubeError("restore the cluster on this server", "; ".join(problems))
     result = {"changed": True, **({"manifest": manifest} if manifest else {})}

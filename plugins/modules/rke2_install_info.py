@@ -5,9 +5,9 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: rke2_install_info
-short_description: Report the RKE2 installation of a host
+short_description: Report the RKE2 or k3s installation of a host
 version_added: 1.0.0
-description: Reads version, services and configuration of RKE2.
+description: Reads version, services and configuration of whichever the host has.
 author: The slipway founders (@slipway)
 extends_documentation_fragment: [slipway.cluster.attributes.reads, slipway.cluster.options.rke2_install_info]
 """
@@ -24,10 +24,13 @@ host:
     - The machine. C(arch) is null when RKE2 is not released for it, C(cgroup) in a container, C(version) without RKE2.
     - C(complete) tells whether the binary and its units are all in place, C(tokens) only which files there are.
     - C(config.sha256) and C(config.mtime) are about all that RKE2 reads at a start, C(config.beside) included.
+    - C(config.in_unit) means that k3s's own installer has left settings in the service's unit.
     - C(etcd_given_up) means that RKE2 moves the data of etcd away at its next start, and joins anew.
   returned: success
   type: dict
   sample:
+    distribution: rke2
+    data_dir: /var/lib/rancher/rke2
     arch: amd64
     machine: x86_64
     cgroup: 2
@@ -44,7 +47,7 @@ host:
     node_password: true
     tokens: {server: true, agent: true}
 distribution:
-  description: Names, paths and ports of RKE2, which are the same on all machines.
+  description: Names, paths and ports of the host's distribution; on an empty host, of that of O(version).
   returned: success
   type: dict
 release:
@@ -59,26 +62,26 @@ lacking_names:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.slipway.cluster.plugins.module_utils._common.distribution import RKE2
+from ansible_collections.slipway.cluster.plugins.module_utils._common.distribution import DISTRIBUTIONS, distribution_of
 from ansible_collections.slipway.cluster.plugins.module_utils._common.module import run
 from ansible_collections.slipway.cluster.plugins.module_utils._common.options import flag, items, option
 from ansible_collections.slipway.cluster.plugins.module_utils._node import certificates, host
-from ansible_collections.slipway.cluster.plugins.module_utils._node.release import ARTIFACT_URL
+from ansible_collections.slipway.cluster.plugins.module_utils._node.module import DATA_DIR
 
 OPTIONS = {
-    "data_dir": option("RKE2's data directory.", "path", default=RKE2.data_dir),
+    "data_dir": DATA_DIR,
     "names": items("Names and addresses that the certificate of a server's API should be for; see RV(lacking_names)."),
     "version": option("A release that the machine should have; see RV(release)."),
     "upgrade": flag("Whether a member gets another O(version) than it has."),
-    "artifact_url": option("Base URL of the releases.", default=ARTIFACT_URL),
+    "artifact_url": option("Base URL of the releases, if not that of the distribution.", default=""),
 }
 
 
 def describe_installation(module: AnsibleModule) -> dict:
     p = module.params
-    found = host.describe(module.run_command, p["data_dir"])
-    lacking = certificates.lacking(p["data_dir"], p["names"])
-    result = {"host": found, "distribution": RKE2._asdict(), "lacking_names": lacking}
+    found = host.describe(module.run_command, p["data_dir"], distribution_of(p["version"] or ""))
+    lacking = certificates.lacking(found["data_dir"], p["names"])
+    result = {"host": found, "distribution": DISTRIBUTIONS[found["distribution"]]._asdict(), "lacking_names": lacking}
     if p["version"]:
         result["release"] = host.release(found, p["version"], p["upgrade"], p["artifact_url"])
     return result

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: rke2_release_info
-short_description: Resolve an RKE2 version or channel, and check its availability
+short_description: Resolve a version of RKE2 or k3s, or a channel, and check its availability
 version_added: 1.0.0
 description:
   - Resolves a channel by following its redirect, and reads the release's list of checksums. So a wrong version, a wrong
@@ -35,7 +35,7 @@ channel:
   returned: success
   type: str
 artifacts:
-  description: The C(url) and C(sha256) of the tarball, by architecture.
+  description: The C(url) and C(sha256) of the file to install, by architecture.
   returned: success
   type: dict
 """
@@ -44,6 +44,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.slipway.cluster.plugins.module_utils._common.distribution import RKE2
 from ansible_collections.slipway.cluster.plugins.module_utils._common.errors import doing
 from ansible_collections.slipway.cluster.plugins.module_utils._common.module import run
 from ansible_collections.slipway.cluster.plugins.module_utils._common.options import flag, items, option
@@ -52,9 +53,9 @@ from ansible_collections.slipway.cluster.plugins.module_utils._node import relea
 OPTIONS = {
     "version": option("Version to look for, such as V(v1.35.7+rke2r1)."),
     "channel": option("Channel to resolve when there is no O(version), such as V(stable), V(latest) or V(v1.35)."),
-    "channel_url": option("Base URL of the channel server.", default=release.CHANNEL_URL),
+    "channel_url": option("Base URL of the channel server.", default=RKE2.channel_url),
     "artifact_url": option(
-        "Base URL of the releases; the version follows, with its C(+) as C(%2B).", default=release.ARTIFACT_URL
+        "Base URL of the releases; the version follows, with its C(+) as C(%2B).", default=RKE2.artifact_url
     ),
     "architectures": option(
         "Architectures that the release must have.",
@@ -72,7 +73,7 @@ OPTIONS = {
 
 def find_release(module: AnsibleModule) -> dict:
     p = module.params
-    with doing("find the RKE2 release"):
+    with doing("find the release"):
         return _find(p)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: rke2_service
-short_description: Configure and start RKE2 on a server or an agent
+short_description: Configure and start RKE2 or k3s on a server or an agent
 version_added: 1.0.0
 description:
   - Keeps a node as the variables of the role C(rke2_server) or C(rke2_agent) say, which it finds by itself. Writes what
@@ -38,10 +38,6 @@ dry:
   description: Whether there is nothing to compare, in check mode on a machine without RKE2.
   returned: success
   type: bool
-scripts:
-  description: Where RKE2's own scripts are.
-  returned: success
-  type: str
 distribution:
   description: Names, paths and ports as M(slipway.cluster.rke2_install_info) tells them.
   returned: success

@@ -22,10 +22,13 @@ from ..module_utils._cluster.spec.check_plan import plan_errors
 from ..module_utils._cluster.spec.facts import facts_errors, facts_notes
 from ..module_utils._cluster.spec.images import with_presets
 from ..module_utils._cluster.spec.mirror import node_images
+from ..module_utils._cluster.spec.normal import distribution_in, reworded
 from ..module_utils._cluster.spec.plan import plan_machines
+from ..module_utils._cluster.takeover import TAKING_OVER, list_candidates
 from ..module_utils._cluster.verbs.choice import inventory_refusal, lacks_confirmation, request_refusal, requested_hosts
 from ..module_utils._cluster.verbs.migration import stage_refusal
 from ..module_utils._cluster.verbs.table import VERBS, Verb
+from ..module_utils._common.distribution import distribution_of
 from ..module_utils._common.errors import SlipwayError
 from ..module_utils._common.values import SpecError, as_bool, errors_text, names_in
 from ..module_utils._netboot.machines import entries_without_vm
@@ -39,7 +42,7 @@ from .mirror import plan_mirror
 from .run import ModuleFailed, Refusal, Run, note_phase, refuse
 
 PREPARATIONS = {"backup": prepare_backup, "mirror": plan_mirror, "restore": choose_restored}
-RELEASE_VARIABLES = re.compile(r"slipway_(rke2\.(version|channel|.*_url)|upgrade_to)$")
+RELEASE_VARIABLES = re.compile(r"slipway_((rke2|k3s)\.(version|channel|.*_url|architectures.*)|upgrade_to)$")
 
 
 def begin(run: Run, verb: str) -> None:
@@ -152,7 +155,7 @@ def _check(run: Run, kind: Verb) -> dict[str, Any]:
     version = release.get("version", "")
     errors = spec_errors(run.variables, rke2=version, limit=limit, extra=wishes, existing=existing)
     # When not even the list was to be had, that is what is wrong with Proxmox VE.
-    errors += unfit + facts_errors(spec, proxmox if "vms" in listed else listed, release, plan)
+    errors += unfit + reworded(facts_errors(spec, proxmox if "vms" in listed else listed, release, plan), spec)
     errors += addon_errors(run) if kind.addons and not static and not run.state["offline"] else []
     _refuse_begun(run, errors_text(errors) or str(lock_error or ""))
     run.state["version"] = version
@@ -162,8 +165,16 @@ def _check(run: Run, kind: Verb) -> dict[str, Any]:
     if kind.builds or kind.installs:
         spec = run.spec
         wildcard = wildcard_address(spec["domain"], spec["network"]["dns"]) if spec["domain"] else ""
-        notes = spec_notes(spec, version or spec["rke2"]["version"] or "", wildcard) + inventory_notes(machines, spec)
-        run.state["notes"] = notes + (facts_notes(spec, proxmox, plan, existing) if proxmox else [])
+        notes = spec_notes(spec, version or spec["kubernetes"]["version"] or "", wildcard) + inventory_notes(
+            machines, spec
+        )
+        notes += facts_notes(spec, proxmox, plan, existing) if proxmox else []
+        if taken := ", ".join(list_candidates(machines)):
+            notes.append(
+                f"{taken}: k3s runs there as declared. The first site only marks them as hosts of {run.cluster}, the"
+                " second prepares them, and upgrade moves their settings into config.yaml, with a restart of each"
+            )
+        run.state["notes"] = list(map(distribution_in(spec).reword, notes))
     hidden = proxmox.get("hidden_vmids", [])
     return {**listed, "nodes": proxmox.get("nodes", {}), "used_vmids": [*listed.get("used_vmids", []), *hidden]}
 
@@ -194,12 +205,12 @@ def _ask_proxmox(run: Run, plan: list[dict[str, Any]]) -> dict[str, Any]:
 
 
 def _find_release(run: Run, kind: Verb, errors: list) -> dict[str, Any]:
-    """The RKE2 release, and on a mirror the container images that belong to it; empty where nobody needs it."""
+    """The release, and on a mirror the container images that belong to it; empty where nobody needs it."""
     # A misspelt one has been found already, and would be looked for in vain.
     misspelt = any(RELEASE_VARIABLES.match(each["path"]) for each in errors)
     if not kind.installs or misspelt or not run.spec["release_check"]:
         return {}
-    rke2 = run.spec["rke2"]
+    rke2 = run.spec["kubernetes"]
     version = rke2["version"] or run.spec["upgrade_to"]
     found = run.module(
         "rke2_release_info",
@@ -207,6 +218,7 @@ def _find_release(run: Run, kind: Verb, errors: list) -> dict[str, Any]:
         channel=None if version else rke2["channel"] or "stable",
         artifact_url=rke2["artifact_url"],
         channel_url=rke2["channel_url"],
+        architectures=rke2["architectures"],
         required=False,
     )
     if not run.spec["mirror"] or not found.get("version"):
@@ -216,6 +228,7 @@ def _find_release(run: Run, kind: Verb, errors: list) -> dict[str, Any]:
         "rke2_release_info",
         version=found["version"],
         artifact_url=rke2["artifact_url"],
+        architectures=rke2["architectures"],
         files=files,
         required=False,
     )
@@ -237,6 +250,12 @@ def _take_lock(run: Run, kind: Verb) -> Exception | None:
         if why in ("lock_held", "no_cluster"):
             raise Refusal(str(error)) from error
         return error
+    record = run.state["record"]
+    has = distribution_of(record["rke2_version"]) if record.get("rke2_version") else distribution_in(spec)
+    if has != distribution_in(spec):
+        raise Refusal(f"{run.cluster} runs {has.title}, and can't change that. Set slipway_distribution: {has.name}.")
+    if record.get(TAKING_OVER) and run.state["verb"] not in ("site", "backup", "destroy"):
+        raise Refusal(f"The hosts of {run.cluster} were taken over, and are not prepared yet. Run site first.")
     restoring = run.state["record"].get("restoring")
     if restoring and run.state["verb"] not in ("restore", "destroy"):
         back = json.dumps({"cluster": spec["cluster"], "values": {"restoring": None}})

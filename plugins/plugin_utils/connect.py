@@ -27,9 +27,10 @@ from ..module_utils._cluster.rke2_host import rke2_settings
 from ..module_utils._cluster.scope import Scope, limit_refusal
 from ..module_utils._cluster.spec.check_nodes import preflight_peers
 from ..module_utils._cluster.spec.declared import in_inventory, wanted_role
+from ..module_utils._cluster.spec.normal import distribution_in
 from ..module_utils._cluster.spec.schema import INVENTORY
+from ..module_utils._cluster.takeover import list_candidates
 from ..module_utils._cluster.verbs.table import VERBS
-from ..module_utils._common.distribution import RKE2
 from ..module_utils._common.formats import seconds
 from ..module_utils._netboot.machines import bare_metal_host_keys
 from .addons import server_variables
@@ -42,7 +43,7 @@ GROUPS = (
     "slipway_leaving_balancers", "slipway_forget_servers", "slipway_forget_balancers", "slipway_certificate_outdated",
     "slipway_restored", "slipway_reboot_lock", "slipway_members", "slipway_updating", "slipway_verifier",
     "slipway_cut_off", "slipway_snapshot", "slipway_holders", "slipway_old_holders", "slipway_new_holders",
-    "slipway_retiring", "slipway_migrating",
+    "slipway_retiring", "slipway_migrating", "slipway_taken_over",
 )  # fmt: skip
 WITH_ADDONS = ("site", "configure", "status", "plan")
 
@@ -50,6 +51,11 @@ WITH_ADDONS = ("site", "configure", "status", "plan")
 def connect(run: Run) -> None:
     """Learn the SSH host keys of the hosts that the verb needs, and choose the ones to connect to."""
     refuse(limit_refusal(run.hosts, run.spec))
+    if run.state["verb"] == "site" and (names := list_candidates(run.state["inventory"])):
+        # They get their marks, and no play after this one has a host.
+        run.state.update(host_keys={}, connected=[], targets=[], groups=list(GROUPS))
+        run.tell(dict.fromkeys(names, {"groups": ["slipway_taken_over"], "variables": {}}))
+        return
     scope = VERBS[run.state["verb"]].scope(run.state, run.spec)
     hosts = _hosts_to_reach(run, scope)
     keys = _learn_keys(run, scope, hosts)
@@ -170,7 +176,7 @@ def add_host(run: Run, host: str) -> dict[str, Any]:
 def _run_variables(run: Run, host: Mapping[str, Any]) -> dict[str, Any]:
     """What the plays of the run itself read about a host, beside the options of the roles."""
     spec, state = run.spec, run.state
-    rolling = spec["rolling"]
+    rolling, distribution = spec["rolling"], distribution_in(spec)
     drain, patience = seconds(rolling["drain_timeout"]), seconds(rolling["node_timeout"])
     return {
         "slipway_cluster": run.cluster,
@@ -180,10 +186,10 @@ def _run_variables(run: Run, host: Mapping[str, Any]) -> dict[str, Any]:
         "slipway_leaving": state["chosen"] if state["verb"] in ("site", "delete_host", "repair") else [],
         "slipway_installed": False,
         # Names that playbooks need of the distribution, here so that none of them spells it.
-        "slipway_distribution": {
-            "unit": RKE2.units.get(host["role"], ""),
-            "config": f"{RKE2.config_dir}/config.yaml",
-            "kubeconfig": RKE2.kubeconfig,
+        "slipway_names": {
+            "unit": distribution.units.get(host["role"], ""),
+            "config": f"{distribution.config_dir}/config.yaml",
+            "kubeconfig": distribution.kubeconfig,
         },
         "slipway_has_kured": spec["kured"]["enabled"],
         "slipway_addons": server_variables(run) if host["role"] == "server" and state["verb"] in WITH_ADDONS else {},
@@ -214,7 +220,8 @@ def _looks(run: Run, host: Mapping[str, Any]) -> dict[str, Any]:
         preflight = {
             "peers": preflight_peers(name, known, spec),
             "files": node["named_files"],
-            "disk": RKE2.data_dir if role == "server" and host["state"] != "joined" else "",
+            "policy": spec["distribution"],
+            "disk": distribution_in(spec).data_dir if role == "server" and host["state"] != "joined" else "",
         }
     begun = [each["name"] for each in run.state.get("outcomes", []) if each["action"] != "unchanged"]
     return {

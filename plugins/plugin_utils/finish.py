@@ -16,7 +16,8 @@ from ..module_utils._cluster import hosts as planned
 from ..module_utils._cluster.addons import desired_addons
 from ..module_utils._cluster.host_variables import host_variables
 from ..module_utils._cluster.report import phase_seconds, report_hosts, report_notes, report_text
-from ..module_utils._common.distribution import RKE2
+from ..module_utils._cluster.spec.normal import distribution_in
+from ..module_utils._cluster.takeover import TAKING_OVER, list_candidates
 from ..module_utils._node.logs import masked
 from .addons import CHECKED, checked_values
 from .run import Refusal, Run, read_phases, real_path
@@ -38,6 +39,8 @@ def verify(run: Run) -> None:
         CHECKED: run.state["record"].get(CHECKED)
     }:
         run.keep(**exact)
+    if run.state["record"].get(TAKING_OVER) and not run.spec["limit"]:
+        run.keep(**{TAKING_OVER: None})
     run.state["verified"] = {"nodes": view["nodes"], "etcd": view["etcd"]}
     text = base64.b64decode(run.registered("slipway__kubeconfig")[name]["content"]).decode()
     config = yaml.safe_load(text)
@@ -54,7 +57,8 @@ def verify(run: Run) -> None:
     authority.write_bytes(base64.b64decode(config["clusters"][0]["cluster"]["certificate-authority-data"]))
     run.state["api_status"] = _ask_api(run, url, authority)
     if run.spec["endpoint"]["mode"] == "external":  # nobody else has tried the port by which nodes join
-        _ask_api(run, url.replace(f":{RKE2.api_port}", f":{RKE2.register_port}"), authority, "ping")
+        ports = distribution_in(run.spec)
+        _ask_api(run, url.replace(f":{ports.api_port}", f":{ports.register_port}"), authority, "ping")
     for probe in run.registered("probe_result").values():
         if probe.get("msg"):
             raise Refusal(f"{probe['msg']}\nTo look for yourself: KUBECONFIG={run.state['kubeconfig']}")
@@ -97,7 +101,7 @@ def _ask_api(run: Run, url: str, authority: Path, page: str = "readyz") -> int:
             "Look at 'journalctl -u rke2-server' on the servers; a load balancer of your own has to pass TCP 6443 and"
             " 9345 on to each of them."
         )
-    raise Refusal(f"{url} can't be used: {answer['msg']}. {why}")
+    raise Refusal(f"{url} can't be used: {answer['msg']}. {distribution_in(run.spec).reword(why)}")
 
 
 def report_run(run: Run) -> None:
@@ -206,4 +210,6 @@ def _next_commands(run: Run, kubeconfig: str, backup: dict[str, Any]) -> list[st
         return [f"{command}.configure" + (f" -e slipway_inventory_file={file}" if file else "")]
     if verb == "preflight":
         return [f"{command}.site"]
+    if list_candidates(run.state["inventory"]) and not run.is_check:
+        return [f"{command}.site --check --diff"]
     return [f"{command}.{verb}"] if run.is_check else []

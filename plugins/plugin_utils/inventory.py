@@ -11,9 +11,12 @@ from typing import Any
 
 from ..module_utils._cluster import inventory
 from ..module_utils._cluster.hosts import ON_SERVERS
+from ..module_utils._cluster.takeover import TAKING_OVER, list_candidates
 from ..module_utils._cluster.verbs.convergence import told_host
+from ..module_utils._cluster.verbs.table import VERBS
+from ..module_utils._common.distribution import K3S
 from ..module_utils._common.formats import CHECKS, parse_address
-from ..module_utils._common.tags import ROLE_GROUPS
+from ..module_utils._common.tags import OTHER_GROUPS, ROLE_GROUPS
 from ..module_utils._common.values import plain
 from .connect import ssh_options
 from .relay import socket_path
@@ -48,7 +51,7 @@ def list_machines(run: Run) -> None:
             "role": roles[0],
             "roles": roles,
             "host": run.host_variable(name, "ansible_host") or name,
-            "secret": [key for key in ("rke2_config", "power") if f"slipway_{key}" in given],
+            "secret": [key for key in ("rke2_config", "k3s_config", "power") if f"slipway_{key}" in given],
             # Our inventory plugin gives other people's VMs variables of its own.
             "variables": [] if "slipway_vmid" in given else own,
         }
@@ -79,6 +82,9 @@ def note_looks(run: Run, provisioned: Mapping[str, Any]) -> None:
     """
     listed, cluster = run.state["inventory"], run.cluster
     looks = run.registered("slipway__look", list(listed))
+    if VERBS[run.state["verb"]].takes_over and run.spec["distribution"] == K3S.name:
+        # Whatever runs beside it does so already; takeover_errors looks at the rest.
+        looks.update({name: {**look, "occupants": []} for name, look in looks.items() if look.get("k3s")})
     # Nothing is written to a machine that is somebody else's.
     run.state["relays"] = [
         name
@@ -106,6 +112,8 @@ def take_machines(run: Run, hosts: list[dict[str, Any]]) -> list[str]:
     lacking = [host for host in lacking if not machines[host["name"]]["silence"]]
     # Members are lacking where the record is younger than they are, as on a Proxmox VE that came later.
     tag_hosts(run, {host["name"]: host["state"] if host["exists"] else "ready" for host in lacking})
+    if list_candidates(machines):
+        run.keep(**{TAKING_OVER: True}, rke2_version=run.spec["kubernetes"]["version"])
     if any(machines[host["name"]]["is_holder"] for host in lacking):
         run.keep(**{ON_SERVERS: True})
     return [host["name"] for host in lacking if not host["exists"]]
@@ -120,13 +128,13 @@ def forget_machines(run: Run, names: list[str]) -> list[dict[str, Any]]:
         outcomes.append({"name": name, "action": "cleaned" if is_clean else "forgotten"})
         if not is_clean and (machines[name]["silence"] or machines[name]["claim"]):
             run.state["notes"].append(
-                f"{name} could not be cleaned and may still run RKE2: keep it off, or run this again once it answers"
+                f"{name} could not be cleaned and may still be a node: keep it off, or run this again once it answers"
             )
         if run.state["verb"] != "destroy" and not run.is_check:
             run.state["notes"].append(f"remove {_find_line(run, name)}, or the next site joins it again")
     known, everything = inventory.remembered(run.state["record"]), run.state["verb"] == "destroy"
     for name in (name for name in known if name not in machines and (everything or name in names)):
-        run.state["notes"].append(f"{name} is not in the inventory, so it was not cleaned and may still run RKE2")
+        run.state["notes"].append(f"{name} is not in the inventory, so it was not cleaned and may still be a node")
     if not everything and (outcomes or set(names) & set(known)):
         run.keep(**inventory.forgetting(run.state["record"], names))
         run.store.forget(names)
@@ -135,7 +143,8 @@ def forget_machines(run: Run, names: list[str]) -> list[dict[str, Any]]:
 
 def _find_line(run: Run, name: str) -> str:
     """Where the inventory lists a host, as well as that can be told."""
-    words = f"{name} from the group {ROLE_GROUPS[run.state['inventory'][name]['role']]}"
+    groups = [group for group in (*OTHER_GROUPS, *ROLE_GROUPS.values()) if name in run.groups.get(group, ())]
+    words = f"{name} from the group {groups[0]}"
     path = Path(run.host_vars(name).get("inventory_file") or "/")
     lines = path.read_text(encoding="utf-8", errors="replace").splitlines() if path.is_file() else []
     named = re.compile(rf"[^#]*(?<![\w.-]){re.escape(name)}(?![\w.-])")

@@ -28,7 +28,7 @@ def report_mirror(run: Run) -> None:
     copied = run.registered("artifact_mirror_result", run.groups.get("mirror") or ["localhost"])
     would = "would be" if run.is_check else "were"
     lines = [
-        f"{folder} on {name} has what {run.cluster} needs for RKE2 {version}: {size_text(each['size'])},"
+        f"{folder} on {name} has what {run.cluster} needs for {version}: {size_text(each['size'])},"
         f" {len(each['fetched'])} files {would} fetched."
         for name, each in copied.items()
     ]

@@ -13,6 +13,7 @@ import yaml
 from ..module_utils._cluster.addons import probe_options
 from ..module_utils._cluster.hosts import limit_machines
 from ..module_utils._cluster.spec.rke2_settings import rke2_machine_config
+from ..module_utils._cluster.takeover import list_candidates
 from ..module_utils._cluster.verbs.convergence import answering_server, convergence_plan, told_host
 from ..module_utils._cluster.verbs.deletion import deletion_plan
 from ..module_utils._cluster.verbs.migration import BEFORE, STAGE, list_findings, migration_plan, next_stage
@@ -21,6 +22,7 @@ from ..module_utils._cluster.verbs.rolling import reboot_refusals, rolling_plan
 from ..module_utils._cluster.verbs.site_preview import waits_for_cold_start
 from ..module_utils._cluster.verbs.table import VERBS
 from ..module_utils._cluster.verbs.upgrade import FOR_GOOD, upgrade_plan
+from ..module_utils._common.distribution import DISTRIBUTIONS
 from ..module_utils._common.formats import seconds
 from ..module_utils._common.values import as_int
 from ..module_utils._node.release import ReleaseError
@@ -59,6 +61,8 @@ def plan_convergence(run: Run) -> None:
     # They know the version now, and which servers there are.
     run.tell(plan["told"])
     checked = checked_values(run, run.state["record"].get(CHECKED) or {}) if VERBS[run.state["verb"]].addons else {}
+    if list_candidates(run.state["inventory"]):
+        return  # nothing was looked at
     run.keep(**plan["values"], **checked, **{STAGE: run.spec["ingress_migration"]})
 
 
@@ -82,8 +86,8 @@ def plan_joined(run: Run) -> None:
 
 def plan_upgrade(run: Run) -> None:
     """The nodes that are not as wanted. A channel is resolved anew only here."""
-    version = run.spec["rke2"]["version"] or run.state["version"]
-    values = {"rke2_version": version, "rke2_channel": run.spec["rke2"]["channel"] or ""}
+    version = run.spec["kubernetes"]["version"] or run.state["version"]
+    values = {"rke2_version": version, "rke2_channel": run.spec["kubernetes"]["channel"] or ""}
     _announce(run, _plan_restarts(run, version), values)
 
 
@@ -147,12 +151,12 @@ def _ingress_view(run: Run) -> dict[str, Any]:
 
 
 def _upgrade_state(run: Run, host: Mapping[str, Any], look: Mapping[str, Any]) -> dict[str, Any]:
-    service, config = look["services"][f"rke2-{host['role']}"], look["config"]
+    service, config = look["services"][DISTRIBUTIONS[look["distribution"]].units[host["role"]]], look["config"]
     expected = run.host_vars(host["name"]).get(f"rke2_{host['role']}_expected_sha256")
     declared = rke2_machine_config(host, run.spec)
     return {
         "installed": look["version"] if look["complete"] else None,
-        "config_differs": config["sha256"] != expected,
+        "config_differs": config["sha256"] != expected or config["in_unit"],
         "cgroup1": look["cgroup"] == 1,
         "lasting": config["lasting"],
         "declared": {key: value for key, value in declared.items() if key in (*FOR_GOOD, "ingress-controller")}

@@ -10,6 +10,7 @@ from ..module_utils._cluster.hosts import limit_machines
 from ..module_utils._cluster.scope import limit_refusal
 from ..module_utils._cluster.spec.images import image_downloads, with_image_volumes
 from ..module_utils._cluster.spec.vm import vm_options
+from ..module_utils._cluster.takeover import list_candidates
 from ..module_utils._netboot.machines import uninstalled_machines
 from .inventory import take_machines
 from .run import Refusal, Run, refuse
@@ -65,7 +66,7 @@ def end_provisioning(run: Run) -> None:
 
 
 def _hosts_to_make(run: Run) -> list[dict[str, Any]]:
-    making = run.state.get("making")
+    making = list_candidates(run.state["inventory"]) or run.state.get("making")
     if making is not None:
         return [host for host in run.hosts if host["name"] in making]
     refuse(limit_refusal(run.hosts, run.spec))

@@ -23,7 +23,7 @@ from tests.lab.rke2.pack import RELEASES
 TOP = Path(__file__).resolve().parents[2]
 # With another ansible-core, as tests/tools/core makes it.
 BIN = Path(os.environ.get("SLIPWAY_CORE") or TOP / ".venv") / "bin"
-UNITS = ("haproxy", "keepalived", "rke2-server", "rke2-agent")
+UNITS = ("haproxy", "keepalived", "rke2-server", "rke2-agent", "k3s", "k3s-agent")
 # The releases of RKE2 that the lab has.
 OLD, NEW = RELEASES
 RECORD = re.compile(r"/qemu/(\d+)/config$")
@@ -59,6 +59,9 @@ class Lab:
         self.folder = TOP / "build" / "lab" / self.name
         self.example = TOP / example
         self.release = release
+        self.distribution = "rke2"
+        # Of k3s: the rest of slipway_k3s, since the lab's variables replace the example's as a whole.
+        self.settings: dict[str, Any] = {}
         self.work = TOP / "build" / "demo" if self.name == "lab" else self.folder
         self.kubeconfig = self.work / "prod.kubeconfig"
 
@@ -121,11 +124,24 @@ class Lab:
 
     # --- playbooks
 
+    def version_of(self, release: str) -> str:
+        """OLD or NEW, as this lab's distribution calls it."""
+        return release.replace("+rke2r", "+k3s") if self.distribution == "k3s" else release
+
     def variables(self) -> dict[str, Any]:
         """What the lab adds to the example's variables."""
         found = json.loads((self.folder / "vars.yml").read_text())
         if self.release:
             found["slipway_rke2"]["version"] = self.release
+        if self.distribution == "k3s":
+            rke2 = found["slipway_rke2"]
+            found |= {"slipway_distribution": "k3s", "slipway_rke2": {}}
+            urls = {"artifact_url": ("/rke2/", "/k3s/"), "channel_url": ("/v1-release/", "/k3s/v1-release/")}
+            found["slipway_k3s"] = {
+                **{key: rke2[key].replace(*change) for key, change in urls.items()},
+                "version": self.version_of(rke2["version"]),
+                **self.settings,
+            }
         return found
 
     def playbook_command(self, playbook: str, *arguments: str) -> list[str]:
@@ -223,9 +239,9 @@ class Lab:
 
     def etcd(self, server: str, question: str) -> dict[str, Any]:
         """What a server's own member of etcd answers."""
-        tls = "/var/lib/rancher/rke2/server/tls/etcd"
+        tls = f"/var/lib/rancher/{self.distribution}/server/tls/etcd"
         keys = f"--cacert {tls}/server-ca.crt --cert {tls}/client.crt --key {tls}/client.key"
-        return json.loads(self.on(server, f"sudo curl -sSf {keys} -d '{{}}' https://127.0.0.1:2379/v3/{question}"))
+        return json.loads(self.on(server, f"sudo curl -sSf {keys} -d '{{}}' https://127.0.0.1:2382/v3/{question}"))
 
     def voters(self) -> int:
         """Members of etcd with a vote, by its own list: those that no node stands for any more count as well."""

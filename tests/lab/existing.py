@@ -21,14 +21,17 @@ SERVERS = ["mini1", "mini2", "mini3"]
 class Machines:
     """The example's inventory in a folder of its own, where tests edit it as a user would."""
 
-    def __init__(self, folder: str) -> None:
+    def __init__(self, folder: str, example: str = "existing") -> None:
         self.lab = Lab(release=OLD)
         self.lab.work = self.lab.example = fresh_folder(TOP / "build/test" / folder)
         self.lab.kubeconfig = self.lab.work / "home.kubeconfig"
         self.known_hosts = self.lab.work / "known_hosts"
         self.known_hosts.touch()
-        self.inventory = yaml.safe_load((TOP / "examples/existing/inventory.yml").read_text())
+        self.inventory = yaml.safe_load((TOP / f"examples/{example}/inventory.yml").read_text())
         self.variables = self.inventory["all"]["vars"]
+        self.distribution = self.lab.distribution = self.variables.get("slipway_distribution", "rke2")
+        self.lab.settings = self.variables.pop("slipway_k3s", {})
+        self.lab.settings.pop("channel", None)
         self.variables |= {
             "ansible_user": "admin",
             "ansible_ssh_private_key_file": str(self.lab.folder / "ssh_key"),
@@ -38,6 +41,8 @@ class Machines:
         self.runs = 0
 
     def group(self, name: str) -> dict[str, Any]:
+        """Its hosts; server and agent stand for the groups of the distribution."""
+        name = f"{self.distribution}_{name}" if name in ("server", "agent") else name
         return self.inventory["all"]["children"].setdefault(name, {"hosts": {}})["hosts"]
 
     def start(self, name: str, address: str) -> None:

@@ -25,10 +25,10 @@
       ansible.builtin.wait_for_connection:
         timeout: "{{ slipway_node_timeout }}"
 
-    - name: Wait for RKE2
+    - name: Wait for Kubernetes
       slipway.cluster.rke2_member:
         node: "{{ inventory_hostname }}"
-        unit: "{{ slipway_distribution.unit }}"
+        unit: "{{ slipway_names.unit }}"
         wait_for: [service, api]
         wait_timeout: "{{ slipway_node_timeout }}"
 

@@ -4,9 +4,9 @@
 - name: Take the step, unless an earlier one has helped
   when: not slipway_is_back
   block:
-    - name: Restart RKE2
+    - name: Restart Kubernetes
       ansible.builtin.systemd_service:
-        name: "{{ slipway_distribution.unit }}"
+        name: "{{ slipway_names.unit }}"
         enabled: true
         state: restarted
         no_block: true # the unit has no start timeout; the wait below has a deadline
@@ -14,10 +14,10 @@
       when: slipway__action == 'restart' and slipway_machine.role != 'loadbalancer'
 
     # Only the machine itself knows why it doesn't come up.
-    - name: Wait until RKE2 is up
+    - name: Wait until Kubernetes is up
       slipway.cluster.rke2_member:
         node: "{{ inventory_hostname }}"
-        unit: "{{ slipway_distribution.unit }}"
+        unit: "{{ slipway_names.unit }}"
         wait_for: [service]
         wait_timeout: "{{ slipway_step.timeout }}"
       ignore_unreachable: true

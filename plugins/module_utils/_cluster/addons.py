@@ -63,7 +63,7 @@ def cluster_domain(spec: Spec) -> str:
 def probe_options(spec: Spec) -> dict[str, Any]:
     """Options of the module rke2_probe that come from the specification."""
     through_others = spec["mirror"] or spec["proxy"]["url"]
-    outside = "" if through_others else urlsplit(spec["rke2"]["artifact_url"]).hostname
+    outside = "" if through_others else urlsplit(spec["kubernetes"]["artifact_url"]).hostname
     about = [service_ranges(spec), spec["storage"], spec["verify"]]
     return {
         "image": busybox_image(spec),

@@ -9,13 +9,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from .._common.distribution import RKE2
 from .._common.formats import minutes
 from . import hosts as planned
 from .rke2_host import rke2_settings
 from .spec.declared import in_inventory, wanted_role
 from .spec.mirror import node_images
-from .spec.normal import Spec
+from .spec.normal import Spec, distribution_in
 from .spec.windows import reboot_windows
 
 Host = Mapping[str, Any]
@@ -86,6 +85,7 @@ def _balancer_options(host: Host, spec: Spec, state: State) -> dict[str, Any]:
         "loadbalancer_vip": spec["endpoint"]["vip"],
         "loadbalancer_vip_prefix": host["prefix"],
         "loadbalancer_address": host["address"],
+        "loadbalancer_supervisor_port": distribution_in(spec).register_port,
         "loadbalancer_profile": wish["profile"],
         # The one that was chosen first stays, also when the virtual address changes.
         "loadbalancer_router_id": wish["router_id"] or state["record"].get("vrrp_router_id") or 0,
@@ -103,7 +103,8 @@ def _rke2_options(host: Host, role: str, spec: Spec, state: State, node: Mapping
     servers = planned.peers(state["hosts"], "server")
     version = state.get("install_version", "")
     options = {
-        "artifact_url": spec["rke2"]["artifact_url"],
+        "distribution": spec["distribution"],
+        "artifact_url": spec["kubernetes"]["artifact_url"],
         "config": node["config"],
         "endpoint": planned.endpoint(spec),
         "node_ip": node["node_ip"],
@@ -126,11 +127,12 @@ def _rke2_options(host: Host, role: str, spec: Spec, state: State, node: Mapping
     else:
         # A host that failed earlier in this run can't be asked.
         options["servers"] = [server for server in servers if server["name"] in state["connected"]]
+    data_dir = distribution_in(spec).data_dir
     shared = {name: options[name] for name in ("version", "artifact_url", "environment") if name in options}
     return {
         **{f"rke2_{role}_{name}": value for name, value in options.items()},
         **{f"rke2_common_{name}": value for name, value in shared.items()},
-        "rke2_common_data_dir": node["config"].get("data-dir") or RKE2.data_dir,
+        **{f"{name}_data_dir": data_dir for name in ("rke2_common", "rke2_backup", "rke2_restore", "kured")},
         "rke2_common_images": node_images(spec, version) if version else [],
     }
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from .._common.formats import url_host
-from .._common.tags import groups_of
+from .._common.tags import OTHER_GROUPS, groups_of
 
 Hosts = Iterable[Mapping[str, Any]]
 API_PORT = 6443
@@ -74,12 +74,13 @@ def was_joined(hosts: Hosts, existing: Hosts) -> bool:
 
 
 def machine_groups(machine: Mapping[str, Any], cluster: str) -> list[str]:
+    """The playbooks know servers and agents by the groups of RKE2; users may say those of either distribution."""
     return [ALL, *groups_of({**machine, "cluster": cluster, "owned": True})]
 
 
 def limit_machines(machines: Hosts, limit: Iterable[str] | None, cluster: str) -> list:
     """Only the hosts that a limit names, by name or by group; all of them without a limit."""
-    wanted = set(limit or [])
+    wanted = {OTHER_GROUPS.get(each, each) for each in limit or []}
     return [each for each in machines if not wanted or wanted & {each["name"], *machine_groups(each, cluster)}]
 
 

@@ -11,13 +11,14 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from .._common.formats import CHECKS, TAKEN_HOSTS, parse_address, parse_network
-from .._common.tags import ROLE_GROUPS
+from .._common.tags import OTHER_GROUPS, ROLE_GROUPS
 from .._common.values import Problem, grouped, natural_sort, problem
 from .hosts import MEMBER_STATES, SET_ASIDE
 from .spec.check_network import HOLDERS
 from .spec.declared import count_machines, is_in, split_name
-from .spec.normal import Spec
+from .spec.normal import Spec, reworded
 from .spec.schema import FROM_INVENTORY, ROLES
+from .takeover import list_candidates, takeover_errors
 
 Machine = Mapping[str, Any]
 Machines = Mapping[str, Machine]
@@ -29,7 +30,10 @@ ANY_STATE = ("delete_host", "destroy", "status")
 
 def listed_roles(groups: Mapping[str, Collection[str]], spec: Spec) -> dict[str, list[str]]:
     """The roles that the inventory's groups give to hosts, by host; without those that the variables declare."""
-    found = grouped((name, role) for role in ROLES for name in groups.get(ROLE_GROUPS[role], ()))
+    listed = [(name, OTHER_GROUPS.get(group, group)) for group, names in groups.items() for name in names]
+    found = grouped(
+        dict.fromkeys((name, role) for role in ROLES for name, group in listed if group == ROLE_GROUPS[role])
+    )
     declared = [
         name for name in found if name in spec["hosts"] or split_name(name, spec["cluster"] or "", spec["classes"])
     ]
@@ -85,6 +89,7 @@ def with_look(name: str, machine: Machine, look: Mapping[str, Any], record: Reco
     chosen = next((found[0] for found in choices if found), {})
     second = next((each["address"] for each in own if cidr6 and is_in(each["address"], cidr6)), None)
     facts = {key: look[key] for key in ("claim", "addresses", "occupants", "daemons", "is_holder", "vip_answers")}
+    facts["k3s"] = look.get("k3s") or {}
     # A member keeps its address in the plan, so that it can be deleted when it has lost that.
     addresses = {"address": joined or chosen.get("address"), "found": chosen.get("address"), "address6": second}
     return {**machine, **facts, "prefix": None, "way_out": True, **chosen, **addresses, "wished": machine["address"]}
@@ -111,7 +116,7 @@ def existing_members(machines: Machines, record: Record, cluster: str, takes: bo
     known = remembered(record)
 
     def is_member(name: str, machine: Machine) -> bool:
-        if machine["claim"] and not is_foreign(name, machine, cluster):
+        if name in list_candidates(machines) or (machine["claim"] and not is_foreign(name, machine, cluster)):
             return True
         if name in known:
             return takes or known[name]["state"] != "ready"
@@ -135,7 +140,7 @@ def inventory_errors(machines: Machines, record: Record, spec: Spec, verb: str, 
     cluster, known = spec["cluster"], remembered(record)
     found = []
     for name, machine in machines.items():
-        found += _naming(name, machine, known.get(name, {}))
+        found += reworded(_naming(name, machine, known.get(name, {})), spec)
         # One that is no member is in no other verb's way.
         if takes or name in known or machine["claim"]:
             found += _owner(name, machine, cluster, cluster_id(machines, record, spec))
@@ -143,12 +148,14 @@ def inventory_errors(machines: Machines, record: Record, spec: Spec, verb: str, 
         # plan shows a dead member, as status does.
         is_needed = takes and known.get(name, {}).get("state") not in (MEMBER_STATES if verb == "plan" else SET_ASIDE)
         named = spec["target_hosts"] if verb == "join_host" else spec["limit"] or [name]
-        is_needed = verb == "destroy" or (is_needed and bool({name, ROLE_GROUPS[machine["role"]]} & {*named}))
+        is_needed = verb == "destroy" or (
+            is_needed and bool({name, ROLE_GROUPS[machine["role"]]} & {OTHER_GROUPS.get(each, each) for each in named})
+        )
         if machine["silence"] and is_needed:
             fix = _way_in(name, machine, name in known and verb != "destroy")
             found.append(problem(name, f"it can't be reached: {machine['silence']}", fix))
     if takes:
-        found += _new_cluster(machines, known, spec, verb)
+        found += [*reworded(_new_cluster(machines, known, spec, verb), spec), *takeover_errors(machines, spec)]
     if verb not in ANY_STATE:
         for name, each in known.items():
             if each["state"] in MEMBER_STATES and name not in (*machines, *spec["restore_without"]):
@@ -176,6 +183,7 @@ def _owner(name: str, machine: Machine, cluster: str, identity: str) -> Iterator
     claim = machine["claim"]
     if machine["occupants"]:
         fix = "remove that yourself if it is no longer needed, or take the machine out of the inventory"
+        fix += "; site takes a k3s over if slipway_distribution is k3s" if machine.get("k3s") else ""
         yield problem(name, f"it holds {', '.join(machine['occupants'])}", fix)
     elif claim and claim != {"cluster": cluster, "id": identity, "name": name}:
         whose = f"the cluster {claim['cluster']}"
@@ -239,8 +247,9 @@ def _new_cluster(machines: Machines, known: Collection[str], spec: Spec, verb: s
     # Later it is one of ours that answers, and the role loadbalancer tells ours from strangers.
     is_first = len(new) == len(machines) == count_machines(spec, *ROLES)
     if holder and answers and is_first:
+        own = ", or set mode: external if it is this cluster's" if list_candidates(machines) else ""
         words = f"{vip} is in use by {', '.join(sorted(answers))}"
-        yield problem("slipway_endpoint.vip", words, "choose a free address that no DHCP server hands out")
+        yield problem("slipway_endpoint.vip", words, "choose a free address that no DHCP server hands out" + own)
 
 
 def inventory_notes(machines: Machines, spec: Spec) -> list[str]:

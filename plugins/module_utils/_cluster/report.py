@@ -142,7 +142,7 @@ def report_notes(
         notes.append("the servers have taken no snapshot of etcd by themselves yet" if snapshot_age < 0 else taken)
     if any(node["ready"] and not node.get("network", True) for node in nodes):
         notes.append(
-            "the nodes have no network for pods, as cni is none: install one, with kubectl or by slipway_rke2.manifests"
+            "the nodes have no network for pods, as none is chosen: install one, with kubectl or among the manifests"
         )
     if state.get("version_note"):
         notes.append(state["version_note"])

@@ -82,7 +82,7 @@ def rke2_settings(host: Mapping[str, Any], spec: Mapping[str, Any], role: str) -
     config = rke2_machine_config(host, spec, role)
     whole = {**host, "role": role, "rke2_config": config}
     files, named = rke2_files.files_for(whole, spec)
-    rke2 = spec["rke2"]
+    rke2 = spec["kubernetes"]
     charts = {f"chart-{name}": manifest(chart_config(name, values)) for name, values in chart_values(spec).items()}
     declared = {**migration_manifests(spec), **rke2["manifests"]}
     own = {name: manifest(undisturbed(objects)) for name, objects in declared.items()}

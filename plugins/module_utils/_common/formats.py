@@ -12,6 +12,7 @@ import struct
 from collections.abc import Iterable
 from typing import Any, Callable, Optional, Union
 
+from .distribution import REVISION
 from .tags import OURS, SINGLE
 
 Complaint = Optional[tuple]
@@ -25,7 +26,7 @@ NIC_MODELS = {
     "ne2k_isa", "ne2k_pci", "pcnet", "rtl8139", "vmxnet3",
 }  # fmt: skip
 LABEL = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
-RKE2_VERSION = re.compile(r"v1\.(\d{1,3})\.(\d{1,3})\+rke2r(\d{1,3})")
+RKE2_VERSION = re.compile(rf"v1\.(\d{{1,3}})\.(\d{{1,3}})\+{REVISION}(\d{{1,3}})")
 DURATION = re.compile(r"(\d+h)?(\d+m)?(\d+s)?")
 TIME = re.compile(r"([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?")
 
@@ -248,7 +249,7 @@ TAKEN_HOSTS = ("all", "loadbalancer", "localhost", "spare", "ungrouped")
 TAKEN_LABELS = r"kubernetes\.io/(arch|hostname|os)|node-role\.kubernetes\.io/(control-plane|etcd|master)"
 _NAME = r"[A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?"
 _KEY_PREFIX = r"[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*"
-_VERSION_WAY_OUT = "write a released version with its RKE2 revision, such as v1.35.7+rke2r1"
+_VERSION_WAY_OUT = "write a released version with its revision, such as v1.35.7+rke2r1 or v1.35.7+k3s1"
 _DOMAIN = rf"{LABEL.pattern}(\.{LABEL.pattern})*"
 
 CHECKS: dict[str, Check] = {

@@ -22,6 +22,8 @@ SINGLE = ("cluster", "role", "class", "state", "vmid", "name", "boot")
 # Those of ours that are the same for all clusters.
 FIXED_TAGS = (OURS, DECLARED, NETBOOT, *(f"role.{role}" for role in ROLES), *(f"state.{state}" for state in STATES))
 ROLE_GROUPS = {"loadbalancer": "loadbalancer", "server": "rke2_server", "agent": "rke2_agent", "spare": "spare"}
+# Other names that an inventory or a limit may have for them.
+OTHER_GROUPS = {"k3s_server": "rke2_server", "k3s_agent": "rke2_agent"}
 
 _SEPARATORS = re.compile(r"[;, ]+")
 _VALID = re.compile(r"^[a-z0-9_][a-z0-9_\-+.]*$")

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from . import bundle, host
+from .installer import read_arguments
 from .kubectl import KubeError
 
 # Our on-demand snapshots bear this name, so that those of a killed run can be told from the user's.
@@ -21,12 +22,18 @@ TRIES, PAUSE = 5, 15.0
 IGNORED = re.compile(r"Unknown flag --\S+ found in config")
 
 
+def find_config_dir() -> Path:
+    return Path(host.find_distribution().config_dir)
+
+
 def places(data_dir: str) -> dict[Path, list[str]]:
     """Folders for snapshots of ours, the wanted one first, each with the flags by which RKE2 needs nothing else.
 
     The store that RKE2's own snapshots go to may be down just when ours is wanted, and so may be `etcd-snapshot-dir`.
     """
-    settings = host.settings(host.config_texts(host.CONFIG_DIR))
+    settings = host.settings(
+        [*host.config_texts(find_config_dir()), *read_arguments(host.find_distribution().units["server"])]
+    )
     flags = ["--etcd-s3=false"] if settings.get("etcd-s3") == "true" else []
     own = Path(data_dir, "server/db/snapshots")
     declared = Path(settings.get("etcd-snapshot-dir") or own)
@@ -78,7 +85,7 @@ def keep_snapshot(run: host.RunCommand, binary: str, data_dir: str, name: str) -
     path = take_snapshot(run, binary, folder, flags, name)
     # How many are kept is said by RKE2's configuration. A flag for it would clash with that one.
     rc, out, err = run([binary, "etcd-snapshot", "prune", "--name", name, *flags])
-    return path, words_of(out, err) or f"rke2 ended with {rc}" if rc else ""
+    return path, words_of(out, err) or f"{binary} ended with {rc}" if rc else ""
 
 
 def drop_snapshots(run: host.RunCommand, binary: str, folder: Path, flags: Sequence[str] = ()) -> list[str]:
@@ -108,7 +115,6 @@ def make(
     run: host.RunCommand, machine: Mapping[str, Any], data_dir: str, folder: Path, about: Mapping[str, Any]
 ) -> tuple[Path, dict[str, Any]]:
     """A snapshot of now, packed into a file in `folder`, which only root can enter."""
-    texts = host.config_texts(host.CONFIG_DIR)
     clean(run, machine, data_dir, folder)
     snapshots, flags = usable_place(data_dir)
     folder.mkdir(mode=0o700, parents=True)
@@ -118,9 +124,9 @@ def make(
         **about,
         "created": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
         "version": machine["version"],
-        "settings": host.lasting(texts),
+        "settings": machine["config"]["lasting"],
     }
-    manifest = bundle.pack(target, sources(snapshot, data_dir, host.CONFIG_DIR), about)
+    manifest = bundle.pack(target, sources(snapshot, data_dir, find_config_dir()), about)
     drop_snapshots(run, machine["binary"], snapshots, flags)
     return target, manifest
 

@@ -12,15 +12,15 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from .._common.distribution import RKE2
-from . import host, loadbalancer, vip
+from .._common.distribution import K3S, RKE2
+from . import host, loadbalancer, takeover, vip
 from .settings import CLAIM, ORIGINALS, Machine, SettingsError
 
 FOLDER = str(Path(CLAIM).parent)
 # Files, or folders that are not empty, and what they stand for.
 TRACES = {
     "RKE2": (f"{RKE2.config_dir}/config.yaml", f"{RKE2.data_dir}/agent", f"{RKE2.data_dir}/server"),
-    "k3s": ("/var/lib/rancher/k3s",),
+    "k3s": (K3S.data_dir,),
     "k0s": ("/var/lib/k0s",),
     "MicroK8s": ("/var/snap/microk8s/current",),
     "Kubernetes by kubeadm or the like": ("/etc/kubernetes/kubelet.conf", "/etc/kubernetes/manifests"),
@@ -82,6 +82,7 @@ def describe(machine: Machine, virtual: str) -> dict[str, Any]:
         "claim": claim,
         "addresses": addresses,
         "occupants": [] if claim else list(find_occupants(machine)),
+        "k3s": takeover.describe(machine),
         "daemons": find_daemons(machine),
         "is_holder": machine.path(loadbalancer.WATCH_UNIT).exists(),
         "vip_answers": sorted(vip.ask(card, [virtual], *vip.PACE)[virtual]) if card else [],
@@ -102,6 +103,7 @@ def claim_machine(machine: Machine, claim: Mapping[str, str]) -> None:
             os.link(new, machine.path(CLAIM))
         new.unlink()
     _insist_on(machine, claim)
+    takeover.keep_tokens(machine)
 
 
 def _insist_on(machine: Machine, claim: Mapping[str, str]) -> None:

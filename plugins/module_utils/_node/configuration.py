@@ -12,18 +12,18 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from .._common.distribution import RKE2
+from .._common.distribution import Distribution
 from .._common.formats import url_host
 from . import host
 
-CONFIG = f"{RKE2.config_dir}/config.yaml"
-REGISTRATION = f"{RKE2.config_dir}/config.yaml.d/50-slipway.yaml"
+# These are in the distribution's folder.
+CONFIG = "config.yaml"
+REGISTRATION = "config.yaml.d/50-slipway.yaml"
 # The files that the configuration names and this collection has brought, one a line.
-BROUGHT = f"{RKE2.config_dir}/slipway-files"
-REGISTRIES = f"{RKE2.config_dir}/registries.yaml"
+BROUGHT = "slipway-files"
 # Ours, whatever the user's configuration says of them.
 MANAGED = re.compile(r"(agent-)?token(-file)?|node-(ip|label|name|taint)|server")
-SECRET = ("datastore-endpoint", "etcd-s3-access-key", "etcd-s3-secret-key", "etcd-s3-session-token")
+SECRET = ("datastore-endpoint", "etcd-s3-access-key", "etcd-s3-secret-key", "etcd-s3-session-token", "vpn-auth")
 # The kubelet may not give itself such labels; they are set through the API.
 RESERVED_LABEL = re.compile(r"([^/]*\.)?(kubernetes|k8s)\.io/")
 # What no reader of YAML takes for anything but a text, without quotes.
@@ -66,27 +66,35 @@ def server_names(options: Mapping[str, Any]) -> list[str]:
 def settings(options: Mapping[str, Any]) -> dict[str, Any]:
     """config.yaml as a mapping. It holds no token."""
     found = {key: value for key, value in options["config"].items() if not MANAGED.fullmatch(key)}
+    distribution = options["distribution"]
     found["node-name"] = options["node_name"]
-    found["token-file"] = f"{RKE2.config_dir}/{options['type']}-token"
+    found["token-file"] = f"{distribution.config_dir}/{options['type']}-token"
     if options["node_ip"]:
         found["node-ip"] = options["node_ip"]
     if options["type"] == "server":
-        found["agent-token-file"] = f"{RKE2.config_dir}/agent-token"
+        found["agent-token-file"] = f"{distribution.config_dir}/agent-token"
+        found.update(distribution.server_config)
         if server_names(options):
             found["tls-san"] = server_names(options)
     return found
 
 
+def first_line(options: Mapping[str, Any]) -> str:
+    return f"{host.MARK.decode()}{options['distribution'].name}_{options['type']}).\n"
+
+
 def texts(options: Mapping[str, Any]) -> dict[str, str]:
     """What is read at a start, by path; empty where nothing is declared."""
-    mark = f"{host.MARK.decode()}rke2_{options['type']}).\n"
+    distribution, mark = options["distribution"], first_line(options)
     # So that a change of the files that the configuration names is one of the configuration.
-    sums = host.digest(json.dumps(options["files"], sort_keys=True))
+    files = f"# Files: {host.digest(json.dumps(options['files'], sort_keys=True))}\n" if options["files"] else ""
     variables = "".join(f"{name}={value}\n" for name, value in options["environment"].items())
     return {
-        CONFIG: mark + (f"# Files: {sums}\n" if options["files"] else "") + to_yaml(settings(options)),
-        REGISTRIES: mark + to_yaml(options["registries"]) if options["registries"] else "",
-        RKE2.environment.format(RKE2.units[options["type"]]): mark + variables if variables else "",
+        f"{distribution.config_dir}/{CONFIG}": mark + files + to_yaml(settings(options)),
+        f"{distribution.config_dir}/registries.yaml": mark + to_yaml(options["registries"])
+        if options["registries"]
+        else "",
+        distribution.environment.format(distribution.units[options["type"]]): mark + variables if variables else "",
     }
 
 
@@ -107,9 +115,9 @@ def with_names(text: str, names: list[str]) -> str:
     return text[:place] + new + text[place:]
 
 
-def register_url(address: str) -> str:
+def register_url(address: str, distribution: Distribution) -> str:
     """Where a node registers; empty without an address."""
-    return f"https://{url_host(address)}:{RKE2.register_port}" if address else ""
+    return f"https://{url_host(address)}:{distribution.register_port}" if address else ""
 
 
 def registration(

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""PRIVATE. The RKE2 installation of a host, and servers around it (Python >= 3.8, standard library only)."""
+"""PRIVATE. The RKE2 or k3s of a host, and servers around it (Python >= 3.8, standard library only)."""
 
 from __future__ import annotations
 
@@ -17,21 +17,33 @@ from pathlib import Path
 from typing import Any, Callable
 from urllib.parse import quote
 
-from .._common.distribution import RKE2
+from .._common.distribution import DISTRIBUTIONS, REVISION, RKE2, Distribution, distribution_of
+from .installer import UNITS, read_arguments
 
 # rc, stdout, stderr: AnsibleModule.run_command
 RunCommand = Callable[..., "tuple[int, str, str]"]
-VERSION = re.compile(rf"\b{RKE2.version}\b")
-# RKE2's names of those that it is released for.
+VERSION = re.compile(rf"\bv\d+\.\d+\.\d+(?:-[0-9A-Za-z.]+)?\+{REVISION}\d+\b")
+# The releases' names of those that they are for.
 ARCHITECTURES = {"x86_64": "amd64", "amd64": "amd64", "aarch64": "arm64", "arm64": "arm64"}
-SERVICES = tuple(RKE2.units.values())
-CONFIG_DIR = Path(RKE2.config_dir)
-# What is read at a start as well. Only ours count: they begin with this mark.
-BESIDE = (CONFIG_DIR / "registries.yaml", *(Path(RKE2.environment.format(name)) for name in SERVICES))
 MARK = b"# Written by Ansible (slipway.cluster."
 MANIFESTS = "server/manifests"
-SUPERVISOR_PORT = RKE2.register_port
 API_PORT = RKE2.api_port
+
+
+def find_prefixes(distribution: Distribution) -> list[str]:
+    """Where it is installed."""
+    return [prefix for prefix in distribution.prefixes if os.access(f"{prefix}/bin/{distribution.name}", os.X_OK)]
+
+
+def find_distribution(otherwise: Distribution = RKE2) -> Distribution:
+    """The one that this machine has."""
+    return next(filter(find_prefixes, DISTRIBUTIONS.values()), otherwise)
+
+
+def list_beside(distribution: Distribution) -> list[Path]:
+    """Files that are read at a start beside config.yaml. Only ours count: they begin with MARK."""
+    environments = (Path(distribution.environment.format(name)) for name in distribution.units.values())
+    return [Path(distribution.config_dir, "registries.yaml"), *environments]
 
 
 def version_in(text: str) -> str | None:
@@ -39,15 +51,18 @@ def version_in(text: str) -> str | None:
     return match.group(0) if match else None
 
 
-def choose_prefix(usable: Callable[[str], bool], is_mount: Callable[[str], bool], installed: Sequence[str] = ()) -> str:
-    """Where RKE2 goes: where it already is, else /usr/local unless that is a mount point or not writable.
+def choose_prefix(
+    usable: Callable[[str], bool], is_mount: Callable[[str], bool], installed: Sequence[str] = (),
+    spare: str = RKE2.spare_prefix,
+) -> str:  # fmt: skip
+    """Where a release goes: where it already is, else /usr/local unless that is a mount point or not writable.
 
     RKE2's installer decides the same way: on systems with a read-only /usr, /usr/local is a subvolume of its own.
     """
     if installed:
         return installed[0]
     if is_mount("/usr/local") or not usable("/usr/local"):
-        return "/opt/rke2"
+        return spare
     return "/usr/local"
 
 
@@ -83,7 +98,7 @@ def parse_units(text: str, now: float, monotonic: float) -> dict[str, dict[str, 
     return units
 
 
-def show_units(run: RunCommand, names: Iterable[str] = SERVICES) -> dict[str, dict[str, Any]]:
+def show_units(run: RunCommand, names: Iterable[str]) -> dict[str, dict[str, Any]]:
     properties = "Id,LoadState,UnitFileState,ActiveState,SubState,NRestarts,Job,ActiveEnterTimestampMonotonic"
     units = [f"{name}.service" for name in names]
     dummy_rc, out, dummy_err = run(["systemctl", "show", "--property", properties, *units])
@@ -127,13 +142,13 @@ def _get(address: str, port: int, path: str, timeout: float) -> tuple[bool, int,
         connection.close()
 
 
-def probe(address: str, timeout: float = 3.0) -> dict[str, bool]:
+def probe(address: str, timeout: float = 3.0, port: int = RKE2.register_port) -> dict[str, bool]:
     """What answers at an address without credentials.
 
-    9345 opens before a server has joined, so only an answer of 6443 as well makes it a member. A healthy API server
+    The port for registration opens before a server has joined, so only its API makes it a member. A healthy API server
     answers anonymous requests with 401, hence any HTTP status below 500 counts.
     """
-    listens, status, body = _get(address, SUPERVISOR_PORT, "/ping", timeout)
+    listens, status, body = _get(address, port, "/ping", timeout)
     if not listens:
         return {"listens": False, "ping": False, "api": False}
     ping = status == 200 and "pong" in body
@@ -186,7 +201,9 @@ def config_texts(directory: Path) -> list[str]:
 
 
 # What can't change in a cluster that runs, nor between a snapshot and the servers that go on with it.
-LASTING = ("cluster-cidr", "cluster-dns", "cluster-domain", "cni", "egress-selector-mode", "service-cidr")
+LASTING = (
+    "cluster-cidr", "cluster-dns", "cluster-domain", "cni", "egress-selector-mode", "flannel-backend", "service-cidr"
+)  # fmt: skip
 
 
 def settings(texts: Iterable[str]) -> dict[str, str]:
@@ -200,10 +217,10 @@ def settings(texts: Iterable[str]) -> dict[str, str]:
         key = ""
         for line in text.splitlines():
             line = re.sub(r"(^|\s)#.*", "", line)
-            match = re.match(r"""["']?([a-z][a-z0-9-]*)["']?\+?\s*:(.*)""", line)
+            match = re.match(r"""["']?([a-z][a-z0-9-]*)(\+?)["']?\s*:(.*)""", line)
             if match:
-                key, line = match.group(1), match.group(2)
-                values[key] = []
+                key, line = match[1], match[3]
+                values[key] = values.get(key, [found[key]] if key in found else []) if match[2] else []
             if key:
                 values[key] += re.findall(r"""[^\s\[\],"'-][^\s\[\],"']*""", line)
         found.update({name: ",".join(words) for name, words in values.items()})
@@ -231,7 +248,7 @@ def replace(path: Path, text: bytes) -> None:
     new.replace(path)
 
 
-def configuration(config: Path, beside: Iterable[Path] = BESIDE) -> dict[str, Any]:
+def configuration(config: Path, beside: Iterable[Path]) -> dict[str, Any]:
     """One checksum of all that RKE2 reads at its start, and when the last of it was written.
 
     A file beside config.yaml that holds nothing but its first line is one that is no longer needed.
@@ -264,69 +281,84 @@ def release(machine: Mapping[str, Any], version: str, upgrade: bool, url: str) -
 
     One that is (or was) a member keeps its version, unless an upgrade changes it, in the right order.
     """
-    units, has = machine["services"].values(), machine["version"]
+    units, has, wanted = machine["services"].values(), machine["version"], distribution_of(version)
+    found, artifact = DISTRIBUTIONS[machine["distribution"]], wanted.artifacts.get(machine["arch"])
     member = machine["config"]["exists"] or any(unit["enabled"] or unit["running"] for unit in units)
     keeps = has if has and has != version and member and not upgrade else ""
     needed = not keeps and not (machine["complete"] and has == version)
     refusal = ""
-    if machine["arch"] is None:
-        refusal = f"it is released for amd64 and arm64, not for {machine['machine']}"
+    if found != wanted:
+        refusal = f"it has {found.title}, and a node can't change its distribution"
+    elif machine["arch"] is None:
+        refusal = f"it needs a system of 64 bits for amd64 or arm64, and this one is for {machine['machine']}"
     elif needed and machine["prefix"] == "/usr":
         refusal = "it was installed there by RPM packages, under /usr. Update or remove those with the package manager"
     # Servers that were stopped need each other for a quorum: started one by one, the first would wait for ever.
-    server = machine["services"][RKE2.units["server"]]
+    server = machine["services"][found.units["server"]]
     stopped = machine["etcd_data"] and machine["complete"] and server["enabled"] and not server["running"]
-    base = f"{url}/{quote(version)}"
+    base = f"{url or wanted.artifact_url}/{quote(version)}"
     return {
         "due": bool(keeps or needed or refusal or (stopped and not upgrade)),
         "refusal": refusal,
         "keeps": keeps,
         "needed": needed,
         "start": stopped and not upgrade,
-        "url": f"{base}/{RKE2.tarball.format(machine['arch'])}",
-        "checksum": f"sha256:{base}/{RKE2.checksums.format(machine['arch'])}",
-        "file": f"/var/cache/slipway/{RKE2.tarball.format(machine['arch'])}",
+        "url": f"{base}/{artifact}",
+        "checksum": f"sha256:{base}/{wanted.checksums.format(machine['arch'])}",
+        "file": f"/var/cache/slipway/{artifact}",
     }
 
 
-def describe(run: RunCommand, data_dir: str) -> dict[str, Any]:
-    """The whole picture of this machine that the roles decide by."""
-    installed = [prefix for prefix in RKE2.prefixes if os.access(f"{prefix}/bin/rke2", os.X_OK)]
+def describe(run: RunCommand, data_dir: str | None = None, otherwise: Distribution = RKE2) -> dict[str, Any]:
+    """The whole picture of this machine that the roles decide by; otherwise is the distribution of an empty one."""
+    distribution = find_distribution(otherwise)
+    data_dir, config_dir = data_dir or distribution.data_dir, Path(distribution.config_dir)
+    installed, names = find_prefixes(distribution), distribution.units.values()
     prefix = choose_prefix(
-        lambda path: os.access(existing_folder(path), os.W_OK), lambda path: Path(path).is_mount(), installed
+        lambda path: os.access(existing_folder(path), os.W_OK),
+        lambda path: Path(path).is_mount(),
+        installed,
+        distribution.spare_prefix,
     )
-    binary = f"{prefix}/bin/rke2"
-    # systemd does not search /opt, so RKE2's installer moves the units to /etc.
-    units = Path("/etc/systemd/system" if prefix.startswith("/opt") else f"{prefix}/lib/systemd/system")
+    binary = f"{prefix}/bin/{distribution.name}"
     version = None
     if installed:
         rc, out, dummy_err = run([binary, "--version"])
         version = version_in(out) if rc == 0 else None
-    config = CONFIG_DIR / "config.yaml"
+    # systemd does not search /opt.
+    folders = [UNITS, *([] if prefix.startswith("/opt") else [Path(prefix, "lib/systemd/system")])]
+    has_units = all(any(binary in read(folder / f"{name}.service") for folder in folders) for name in names)
+    scripts = [Path(prefix, f"bin/{name}-uninstall.sh") for name in (distribution.name, *names)]
     etcd = Path(data_dir, "server/db/etcd")
-    uninstall = Path(prefix, "bin/rke2-uninstall.sh")
     machine = os.uname().machine
-    texts = config_texts(CONFIG_DIR)
+    services = show_units(run, names)
+    arguments = [
+        each for name in names if services.get(name, {}).get("enabled") for each in read_arguments(name) if each
+    ]
+    texts = [*config_texts(config_dir), *arguments]
     return {
+        "distribution": distribution.name,
         "machine": machine,
         "arch": ARCHITECTURES.get(machine),
         "cgroup": None if in_container(run) else cgroup_version(),
         "prefix": prefix,
         "binary": binary,
+        "data_dir": data_dir,
         "version": version,
-        # An unpacked tarball whose units are not in place yet (a killed run) is not an installation.
-        "complete": version is not None and all(binary in read(units / f"{name}.service") for name in SERVICES),
-        "uninstall": str(uninstall) if uninstall.exists() else "",
-        "services": show_units(run),
+        # A program whose units are not in place yet (a killed run) is not an installation.
+        "complete": version is not None and has_units,
+        "uninstall": next((str(each) for each in scripts if each.exists()), ""),
+        "services": services,
         "config": {
-            **configuration(config),
+            **configuration(config_dir / "config.yaml", list_beside(distribution)),
             "server": configured_server(texts),
             "lasting": lasting(texts),
+            "in_unit": bool(arguments),
         },
         "manifests": own_manifests(data_dir),
         "etcd_data": (etcd / "member").is_dir() and not (etcd / "tombstone").exists(),
         # RKE2 leaves the mark too, when it learns that etcd has taken it out, and then waits for a restart.
         "etcd_given_up": (etcd / "tombstone").exists(),
         "node_password": Path("/etc/rancher/node/password").exists(),
-        "tokens": {kind: bool(read(CONFIG_DIR / f"{kind}-token").strip()) for kind in ("server", "agent")},
+        "tokens": {kind: bool(read(config_dir / f"{kind}-token").strip()) for kind in ("server", "agent")},
     }

@@ -26,11 +26,16 @@ NEW_IDENTITY = (
     "(rke2 token create, on a server) into /etc/rancher/rke2/agent-token, delete client-kubelet.crt and "
     "client-kubelet.key in /var/lib/rancher/rke2/agent, and restart rke2-agent"
 )
+MEMORY_CGROUP = (
+    "boot it with the kernel arguments cgroup_memory=1 cgroup_enable=memory; a Raspberry Pi takes them at the end of "
+    "the one line in /boot/firmware/cmdline.txt"
+)
 # How often a line must have been seen before waiting longer is pointless. Other troubles can pass by themselves.
 FATAL_AFTER = {
     "ca_mismatch": 1, "wrong_token": 3, "node_password": 3, "unknown_node": 3, "duplicate_member": 3,
     "removed_member": 1, "critical_mismatch": 2, "missing_profile": 2, "bad_argument": 3, "bad_file": 3,
     "no_runtime": 3, "etcd_damaged": 2, "kubelet_host": 3, "old_processor": 3, "in_a_container": 3,
+    "no_memory_cgroup": 2,
 }  # fmt: skip
 
 TROUBLES = {
@@ -43,7 +48,7 @@ TROUBLES = {
     ),
     "wrong_token": Trouble(
         r"bootstrap data already found and encrypted with different token|token is not valid|invalid token format"
-        r"|https?://\S*/(?:cacerts|v1-rke2/\S+)[^\n]*: 401 Unauthorized|failed to validate token",
+        r"|https?://\S*/(?:cacerts|v1-(?:rke2|k3s)/\S+)[^\n]*: 401 Unauthorized|failed to validate token",
         "the cluster does not accept the token of this machine",
         NEW_TOKEN,
     ),
@@ -162,10 +167,15 @@ TROUBLES = {
     ),
     "kubelet_host": Trouble(
         r"running with swap on is not supported|cgroup v1 support is|not to run on a host using cgroup v1"
-        r"|failed to find (?:memory|cpuset|pids) cgroup|invalid kernel flag: |no default routes found",
+        r"|failed to find (?:cpu|cpuset|pids) cgroup|invalid kernel flag: |no default routes found",
         "the machine lacks what the kubelet needs: swap off, control groups of version 2, kernel settings, a default "
         "route",
         "site prepares the machine; a system without control groups of version 2 has to be replaced",
+    ),
+    "no_memory_cgroup": Trouble(
+        r"[Ff]ailed to find memory cgroup",
+        "the kernel has no control group for memory, as on a Raspberry Pi",
+        MEMORY_CGROUP,
     ),
     "no_images": Trouble(
         r"failed to (?:pull|resolve) (?:and unpack )?image|failed to extract runtime image|failed to get runtime image",

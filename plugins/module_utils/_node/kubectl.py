@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""PRIVATE. RKE2's own kubectl on a live server, as typed calls (Python >= 3.8, standard library only)."""
+"""PRIVATE. The distribution's own kubectl on a live server, as typed calls (Python >= 3.8, standard library only)."""
 
 from __future__ import annotations
 
@@ -8,13 +8,11 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from .._common.distribution import RKE2
+from .._common.distribution import Distribution
 from .._common.errors import SlipwayError
 from . import host
 from .nodes import Node, parse_node, parse_nodes, without_network
 
-DATA_DIR = RKE2.data_dir
-KUBECONFIG = RKE2.kubeconfig
 CHART_LABEL = "helmcharts.helm.cattle.io/chart"
 
 
@@ -39,18 +37,21 @@ class Unavailable(KubeError):
 
 class Kubectl:
     def __init__(
-        self, run: host.RunCommand, data_dir: str = DATA_DIR, kubeconfig: str = KUBECONFIG, kubectl: str | None = None
-    ) -> None:
+        self, run: host.RunCommand, data_dir: str | None = None, kubeconfig: str | None = None,
+        kubectl: str | None = None, distribution: Distribution | None = None,
+    ) -> None:  # fmt: skip
+        """What isn't given is that of the distribution on this machine."""
         self.run = run
-        self.data_dir = data_dir
-        self.kubeconfig = kubeconfig
-        self.binary = kubectl or f"{data_dir}/bin/kubectl"
+        self.distribution = distribution or host.find_distribution()
+        self.data_dir = data_dir or self.distribution.data_dir
+        self.kubeconfig = kubeconfig or self.distribution.kubeconfig
+        self.binary = kubectl or f"{self.data_dir}/{self.distribution.kubectl}"
 
     def problem(self) -> str | None:
         """Why this machine is no server that has been up, if so."""
         for path in (self.binary, self.kubeconfig):
             if not Path(path).exists():
-                return f"{path} does not exist: this machine is no RKE2 server, or it has not started yet"
+                return f"{path} does not exist: this machine is no server, or it has not started yet"
         return None
 
     def call(self, *arguments: str, timeout: int = 15, verb: str = "", text: str = "") -> str:
@@ -91,7 +92,8 @@ class Kubectl:
         found = parse_nodes(self.document("nodes", verb="list the nodes"))
         # Asked of the server that this is, whose configuration lies beside its kubeconfig.
         texts = [] if all(node.network for node in found) else host.config_texts(Path(self.kubeconfig).parent)
-        return without_network(found) if host.settings(texts).get("cni") == "none" else found
+        networks = [host.settings(texts).get(key) for key in ("cni", "flannel-backend")]
+        return without_network(found) if "none" in networks else found
 
     def node(self, name: str) -> Node | None:
         item = self.find("node", name, verb=f"read node {name}")

@@ -20,9 +20,10 @@ def backends(text: str) -> list[dict[str, str]]:
     return [{"name": name, "address": address} for name, address in dict(BACKEND.findall(own)).items()]
 
 
-def look(run: host.RunCommand, data_dir: str, address: str, names: Iterable[str]) -> dict:
+def look(run: host.RunCommand, data_dir: str | None, address: str, names: Iterable[str]) -> dict:
     """What host_status_info returns."""
     described = host.describe(run, data_dir)
+    data_dir = described["data_dir"]
     return {
         "rke2": {key: described[key] for key in ("version", "complete", "config", "etcd_data")},
         "services": {**described["services"], **host.show_units(run, BALANCER)},

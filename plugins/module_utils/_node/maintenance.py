@@ -84,7 +84,9 @@ def busy_charts(kubectl: Kubectl, node: nodes.Node) -> str:
     charts = kubectl.charts_at_work()
     if not charts:
         return ""
-    return f"RKE2 is still at work on charts ({', '.join(charts)}; see kubectl -n kube-system logs job/{charts[0]})"
+    return (
+        f"the cluster is still at work on charts ({', '.join(charts)}; see kubectl -n kube-system logs job/{charts[0]})"
+    )
 
 
 def begin(kubectl: Kubectl, name: str, job: str, clock: Clock) -> None:
@@ -146,7 +148,7 @@ def end(kubectl: Kubectl, name: str, version: str | None, clock: Clock) -> None:
         if not clock.tick():
             raise MemberError(
                 f"Unable to see node {name} back after {round(clock.elapsed)} s: {'; '.join(lacking)}. Look at the "
-                f"journal of RKE2 there, repair it and run again; no other node is touched until then",
+                f"journal of its service there, repair it and run again; no other node is touched until then",
                 node=name,
                 lacking=lacking,
             )

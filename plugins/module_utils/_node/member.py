@@ -9,14 +9,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Callable
 
-from .._common.distribution import RKE2
 from .._common.errors import SlipwayError
 from . import addon_rules, drain, etcd, host, journal, logs, nodes, objects, quorum
 from .kubectl import Kubectl, KubeError, Unavailable
 
 NAMELESS = "a member that has not started yet"
 TRIES = 5
-PASSWORD_SECRET = RKE2.password_secret
 # kubectl's copy of the whole object.
 APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 
@@ -84,7 +82,7 @@ def wait(
             reason = "gave up" if hopeless else f"not there after {round(clock.elapsed)} s"
             text = f"Unable to bring node {name} into the cluster ({reason}): {'; '.join(lacking)}."
             if hits:
-                text += f" Its logs say: {journal.explain(hits, name)}."
+                text += f" Its logs say: {kubectl.distribution.reword(journal.explain(hits, name))}."
             if unit:
                 text += programs.last_words()
             if log:
@@ -244,7 +242,7 @@ def etcd_view(all_nodes: Iterable[nodes.Node]) -> list[quorum.Member]:
 
 def leaving(kubectl: Kubectl, all_nodes: Sequence[nodes.Node], names: Sequence[str]) -> dict[str, Any]:
     """Whether these servers can leave etcd one after another, which of them etcd doesn't know, and their volumes."""
-    known = {node.annotations.get(nodes.ETCD_NAME_ANNOTATION): node.name for node in all_nodes if node.in_etcd}
+    known = {node.member_name: node.name for node in all_nodes if node.in_etcd}
     members = etcd.Etcd(kubectl).members()
     # A node doesn't tell whether a member that is down had a vote.
     learners = {known[each.name]: each.learner for each in members if each.name in known}
@@ -291,8 +289,8 @@ def leave_etcd(kubectl: Kubectl, name: str, clock: Clock) -> None:
     before = patiently(clock, lambda: kubectl.node(name))
     # If that fails they elect one, and the API waits for them.
     with contextlib.suppress(KubeError):
-        etcd.Etcd(kubectl).take_lead_from(before.annotations.get(nodes.ETCD_NAME_ANNOTATION, "") if before else "")
-    words = ("annotate", "node", name, f"{nodes.REMOVE_ANNOTATION}=true", "--overwrite")
+        etcd.Etcd(kubectl).take_lead_from(before and before.member_name or "")
+    words = ("annotate", "node", name, f"{kubectl.distribution.etcd_annotation('remove')}=true", "--overwrite")
     patiently(clock, lambda: kubectl.call(*words, verb=f"annotate node {name}"))
     while True:
         node = patiently(clock, lambda: kubectl.node(name))
@@ -300,7 +298,7 @@ def leave_etcd(kubectl: Kubectl, name: str, clock: Clock) -> None:
             return
         if not clock.tick():
             raise MemberError(
-                f"Unable to take {name} out of etcd: RKE2 did not confirm the removal within {round(clock.elapsed)} s. "
+                f"Unable to take {name} out of etcd: nobody has confirmed the removal within {round(clock.elapsed)} s. "
                 f"See the annotations of the node and the journal of the leading server",
                 node=name,
             )
@@ -340,7 +338,7 @@ def removal_plan(kubectl: Kubectl, name: str, address: str | None) -> tuple[node
         )
     if node and node.in_etcd:
         refuse_without_quorum(all_nodes, name)
-    return node, kubectl.exists("secret", PASSWORD_SECRET.format(name), "kube-system")
+    return node, kubectl.exists("secret", kubectl.distribution.password_secret(name), "kube-system")
 
 
 def remove(kubectl: Kubectl, node: nodes.Node | None, name: str, clock: Clock) -> None:
@@ -350,7 +348,7 @@ def remove(kubectl: Kubectl, node: nodes.Node | None, name: str, clock: Clock) -
     if node:
         # No --force and no stripped finalizers: the finalizer is what removes the etcd member.
         patiently(clock, lambda: kubectl.delete("node", name, timeout=max(10, round(clock.timeout - clock.elapsed))))
-    secret = PASSWORD_SECRET.format(name)
+    secret = kubectl.distribution.password_secret(name)
 
     def has_password() -> bool:
         return patiently(clock, lambda: kubectl.exists("secret", secret, "kube-system"))
@@ -366,7 +364,7 @@ def remove(kubectl: Kubectl, node: nodes.Node | None, name: str, clock: Clock) -
         if not clock.tick():
             raise MemberError(
                 f"Unable to remove {' and '.join(left)}: still there after {round(clock.elapsed)} s. "
-                f"Is the RKE2 service still running on that machine? It registers itself again",
+                f"Is {kubectl.distribution.title} still running on that machine? It registers itself again",
                 node=name,
             )
 

@@ -6,12 +6,13 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from .._common.options import option
-from .kubectl import DATA_DIR, KUBECONFIG, Kubectl
+from .kubectl import Kubectl
 
+DATA_DIR = option("The data directory of RKE2 or k3s, where it is not the usual one.", "path")
 SERVER_OPTIONS = {
-    "data_dir": option("RKE2's data directory on this machine, a live server.", "path", default=DATA_DIR),
-    "kubeconfig": option("The administrator's kubeconfig that RKE2 writes on each server.", "path", default=KUBECONFIG),
-    "kubectl": option("Another C(kubectl) than RKE2's own.", "path"),
+    "data_dir": DATA_DIR,
+    "kubeconfig": option("Another kubeconfig than the administrator's, which each server has.", "path"),
+    "kubectl": option("Another C(kubectl) than the distribution's own.", "path"),
 }
 
 

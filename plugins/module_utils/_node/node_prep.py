@@ -102,9 +102,7 @@ def refuse(machine: Machine, options: Mapping[str, Any]) -> None:
         )
     routes = (machine.run(["ip", family, "route", "show", "default"])[1].strip() for family in ("-4", "-6"))
     if options["role"] != "loadbalancer" and not any(routes):
-        problems.append(
-            "it has no default route, without which RKE2 doesn't start (a route to a dummy address will do)"
-        )
+        problems.append("it has no default route, without which no node starts (a route to a dummy address will do)")
     if len(machine.read("/etc/machine-id").strip()) != 32:
         problems.append("/etc/machine-id is empty or not valid: run systemd-machine-id-setup and reboot")
     if problems:
@@ -129,7 +127,7 @@ def write_files(machine: Machine, options: Mapping[str, Any], wanted: Mapping[st
             write("/etc/systemd/networkd.conf.d/slipway.conf", "[Network]", *keep)
         if machine.path("/etc/needrestart").exists():
             # Pods belong to RKE2's unit. One that uses a replaced library would have it restart RKE2 after each update.
-            write("/etc/needrestart/conf.d/slipway.conf", "$nrconf{override_rc}{qr(^rke2-)} = 0;")
+            write("/etc/needrestart/conf.d/slipway.conf", "$nrconf{override_rc}{qr(^(rke2-|k3s))} = 0;")
         if machine.path("/usr/lib/systemd/system-generators/zram-generator").exists():
             # An empty file in /etc hides the distribution's own, which makes swap in compressed memory.
             write("/etc/systemd/zram-generator.conf")

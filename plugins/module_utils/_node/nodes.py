@@ -9,15 +9,13 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
+from .._common.distribution import DISTRIBUTIONS
 from .._common.values import natural_key
 
 ROLE_PREFIX = "node-role.kubernetes.io/"
 ETCD_ROLE = ROLE_PREFIX + "etcd"
 CONTROL_PLANE_ROLE = ROLE_PREFIX + "control-plane"
 VOTER_CONDITION = "EtcdIsVoter"
-REMOVE_ANNOTATION = "etcd.rke2.cattle.io/remove"
-REMOVED_ANNOTATION = "etcd.rke2.cattle.io/removed-node-name"
-ETCD_NAME_ANNOTATION = "etcd.rke2.cattle.io/node-name"
 # What a kubelet says while nothing has set up a network for pods. Several complaints would stand in brackets.
 NO_NETWORK = re.compile(r"[^\[]*(NetworkPluginNotReady|cni plugin not initialized|cni config uninitialized)")
 # Which labels and taints this collection put on a node, so that dropping one from the spec removes it again.
@@ -33,6 +31,11 @@ def stored_object(annotations: Mapping[str, str], key: str) -> dict[str, Any]:
     except ValueError:
         return {}
     return stored if isinstance(stored, dict) else {}
+
+
+def read_etcd_note(annotations: Mapping[str, str], key: str) -> str:
+    """An annotation about the node's member of etcd, whichever distribution has written it."""
+    return "".join(annotations.get(each.etcd_annotation(key), "") for each in DISTRIBUTIONS.values())
 
 
 @dataclass(frozen=True)
@@ -63,7 +66,12 @@ class Node:
     @property
     def in_etcd(self) -> bool:
         """A server whose member was taken out keeps its labels until its node is deleted."""
-        return self.etcd and not self.annotations.get(REMOVED_ANNOTATION)
+        return self.etcd and not read_etcd_note(self.annotations, "removed-node-name")
+
+    @property
+    def member_name(self) -> str | None:
+        """What etcd calls it."""
+        return read_etcd_note(self.annotations, "node-name") or None
 
     def public(self) -> dict[str, Any]:
         """What modules return: everything but the bookkeeping."""
@@ -109,7 +117,7 @@ def parse_node(item: Mapping[str, Any]) -> Node:
         ready=holds(ready) is True,
         ready_since=str(ready.get("lastTransitionTime") or ""),
         network=holds(ready) is not False or not NO_NETWORK.match(str(ready.get("message") or "")),
-        etcd=ETCD_ROLE in labels or ETCD_NAME_ANNOTATION in annotations,
+        etcd=ETCD_ROLE in labels or bool(read_etcd_note(annotations, "node-name")),
         voter=silent or holds(vote),
         etcd_error=str(vote.get("message") or "no answer") if silent else "",
         etcd_error_since=str(vote.get("lastTransitionTime") or "") if silent else "",

@@ -183,10 +183,16 @@ def udp_ports(root: Path = Path("/")) -> list[int]:
     return sorted({int(line.split()[1].rpartition(":")[2], 16) for line in lines})
 
 
+def has_memory_cgroup(root: Path) -> bool:
+    """The kernel of a Raspberry Pi has it only when it is asked for."""
+    groups = root / "sys/fs/cgroup"
+    return "memory" in host.read(groups / "cgroup.controllers").split() or (groups / "memory").is_dir()
+
+
 def describe(
-    run: host.RunCommand, disk: str, peers: Sequence[Mapping[str, Any]], root: Path = Path("/")
+    run: host.RunCommand, disk: str, peers: Sequence[Mapping[str, Any]], root: Path = Path("/"), policy: str = "rke2"
 ) -> dict[str, Any]:
-    """What host_preflight_info returns, but for the clock."""
+    """What host_preflight_info returns, but for the clock; policy is the distribution's module for SELinux."""
     name_servers = (host.read(root / "etc/resolv.conf"), host.read(root / "run/systemd/resolve/resolv.conf"))
     enforcing = host.read(root / "sys/fs/selinux/enforce").strip()
     return {
@@ -195,11 +201,14 @@ def describe(
         "container": host.in_container(run),
         "name_servers": any(map(usable_name_servers, name_servers)),
         "cgroup": host.cgroup_version(root),
+        "memory_cgroup": has_memory_cgroup(root),
+        "machine": os.uname().machine,
+        "memory": int(re.findall(r"MemTotal:\s*(\d+)|$", host.read(root / "proc/meminfo"))[0] or 0) // 1024,
         "firewalld": host.show_units(run, ["firewalld"]).get("firewalld", {}).get("running", False),
         "selinux": {"1": "enforcing", "0": "permissive"}.get(enforcing, "disabled"),
         # Loaded, not only installed: RKE2's uninstaller unloads it and leaves the package.
         "selinux_policy": any(
-            found for top in ("var/lib", "etc") for found in root.glob(f"{top}/selinux/*/active/modules/*/rke2")
+            found for top in ("var/lib", "etc") for found in root.glob(f"{top}/selinux/*/active/modules/*/{policy}")
         ),
         "udp_ports": udp_ports(root),
         "write_ms": write_latency(disk) if disk else None,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""PRIVATE. RKE2 releases: channels, versions, checksum files (Python >= 3.8)."""
+"""PRIVATE. Releases of RKE2 and k3s: channels, versions, checksum files (Python >= 3.8)."""
 
 from __future__ import annotations
 
@@ -14,11 +14,10 @@ from urllib.parse import quote, unquote, urljoin, urlsplit
 from ansible.module_utils.urls import ConnectionError as UrlError
 from ansible.module_utils.urls import open_url
 
+from .._common.distribution import REVISION, RKE2, distribution_of
 from .._common.errors import SlipwayError
 
-VERSION = re.compile(r"^v(\d+)\.(\d+)\.(\d+)(-[0-9A-Za-z.]+)?\+rke2r(\d+)$")
-CHANNEL_URL = "https://update.rke2.io/v1-release/channels"
-ARTIFACT_URL = "https://github.com/rancher/rke2/releases/download"
+VERSION = re.compile(rf"^v(\d+)\.(\d+)\.(\d+)(-[0-9A-Za-z.]+)?\+{REVISION}(\d+)$")
 HOPS = 5
 
 
@@ -51,7 +50,7 @@ def get(web: Web, url: str, follow: bool = True, method: str = "GET") -> tuple[i
 def check_version(version: str) -> str:
     if not VERSION.match(version):
         raise ReleaseError(
-            f"{version!r} is not an RKE2 version; they look like v1.35.7+rke2r1 (with the leading v and +rke2rN)"
+            f"{version!r} is no version; they look like v1.35.7+rke2r1 or v1.35.7+k3s1 (with the v and the revision)"
         )
     return version
 
@@ -60,7 +59,7 @@ def minor_of(version: str) -> str:
     return ".".join(check_version(version)[1:].split(".")[:2])
 
 
-def resolve_channel(web: Web, channel: str, channel_url: str = CHANNEL_URL) -> str:
+def resolve_channel(web: Web, channel: str, channel_url: str = RKE2.channel_url) -> str:
     """Follow the channel's redirects by hand until one names a version."""
     url = f"{channel_url.rstrip('/')}/{quote(channel)}"
     for _hop in range(HOPS):
@@ -99,18 +98,18 @@ def find_artifacts(
 ) -> dict[str, dict[str, str]]:
     """{arch: {url, sha256}} of a release, or a ReleaseError that tells what is missing."""
     base = f"{artifact_url.rstrip('/')}/{quote(version, safe='')}"
-    found = {}
+    found, distribution = {}, distribution_of(version)
     for arch in architectures:
-        sums = f"{base}/sha256sum-{arch}.txt"
+        sums = f"{base}/{distribution.checksums.format(arch)}"
         status, dummy, body = get(web, sums)
         if status == 404:
             raise ReleaseError(
-                f"there is no RKE2 release {version} for {arch} ({sums} does not exist). See the list of releases, or "
+                f"there is no release {version} for {arch} ({sums} does not exist). See the list of releases, or "
                 f"use a channel such as stable"
             )
         if status != 200:
             raise ReleaseError(f"{sums} answered {status}")
-        name = f"rke2.linux-{arch}.tar.gz"
+        name = distribution.artifacts[arch]
         digest = checksum_of(body.decode("utf-8", "replace"), name)
         if not digest:
             raise ReleaseError(f"{sums} has no checksum of {name}: is the mirror complete?")

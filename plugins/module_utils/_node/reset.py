@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from .._common.distribution import RKE2
+from .._common.distribution import DISTRIBUTIONS, Distribution, distribution_of
 from .._common.values import natural_key
 from . import bundle, host, release
 from .kubectl import Kubectl, KubeError
@@ -22,7 +22,7 @@ UNIT = "slipway-cluster-reset"
 SUCCESS = "restart without --cluster-reset flag now"
 # Written by the role rke2_server, which names the end point in it again once the server is a member.
 REGISTRATION = "50-slipway.yaml"
-PASSWORDS = re.compile(r"secrets?/(.+\.node-password\.rke2)")
+PASSWORDS = re.compile(r"secrets?/(.+\.node-password\.\w+)")
 
 
 def minor(version: str) -> list[Any]:
@@ -31,6 +31,15 @@ def minor(version: str) -> list[Any]:
 
 def refusals(machine: Mapping[str, Any], config_dir: Path, manifest: Mapping[str, Any] | None) -> list[str]:
     """Why this machine can't be reset from that backup (None: from its own data)."""
+    distribution = DISTRIBUTIONS[machine["distribution"]]
+    if manifest and distribution_of(manifest["version"]) != distribution:
+        return [f"the snapshot is of {manifest['version']}, and can't go to {distribution.title}"]
+    return [distribution.reword(each) for each in _refusals(machine, config_dir, manifest)]
+
+
+def _refusals(machine: Mapping[str, Any], config_dir: Path, manifest: Mapping[str, Any] | None) -> list[str]:
+    if machine["config"]["in_unit"]:
+        return ["its unit has settings, which a reset would go without: run upgrade, or move them into config.yaml"]
     if not machine["complete"] or not machine["config"]["exists"]:
         return ["RKE2 is not installed and configured on it: run site first, which makes servers to restore to"]
     found = []
@@ -96,15 +105,17 @@ def plain(snapshot: Path) -> Path:
     return target
 
 
-def command(binary: str, snapshot: Path | None, timeout: int, config: Mapping[str, str]) -> list[str]:
+def command(
+    binary: str, snapshot: Path | None, timeout: int, config: Mapping[str, str], distribution: Distribution
+) -> list[str]:
     """A unit of its own: it has a deadline, and a run that comes after a killed one finds it by its name.
 
     It speaks to the journal, since SELinux forbids systemd to open a file of RKE2's.
     """
     properties = [
         f"RuntimeMaxSec={timeout}", "LogRateLimitIntervalSec=0", "Delegate=yes", "LimitNOFILE=1048576",
-        "TasksMax=infinity", "Environment=HOME=/root", "EnvironmentFile=-/etc/default/rke2-server",
-        "EnvironmentFile=-/etc/sysconfig/rke2-server",
+        "TasksMax=infinity", "Environment=HOME=/root",
+        *(f"EnvironmentFile=-/etc/{folder}/{distribution.units['server']}" for folder in ("default", "sysconfig")),
     ]  # fmt: skip
     words = ["systemd-run", f"--unit={UNIT}", "--quiet", "--collect", "--wait"]
     words += [f"--property={each}" for each in properties]
@@ -120,27 +131,29 @@ def reset(
     run: host.RunCommand, machine: Mapping[str, Any], data_dir: Path, folder: Path, restore: bool, timeout: int
 ) -> str:
     """Reset the membership of etcd to this machine alone; returns RKE2's closing words."""
-    if machine["services"][RKE2.units["server"]]["running"]:
-        raise KubeError("reset the cluster", "rke2-server is running here; every server has to be stopped first")
+    distribution = DISTRIBUTIONS[machine["distribution"]]
+    unit, config_dir = distribution.units["server"], Path(distribution.config_dir)
+    if machine["services"][unit]["running"]:
+        raise KubeError("reset the cluster", f"{unit} is running here; every server has to be stopped first")
     run(["systemctl", "stop", f"{UNIT}.service"])  # of a run that was killed
     snapshot = None
     if restore:
         snapshot = plain(next((folder / bundle.SNAPSHOTS).iterdir()))
-        take_over(folder, data_dir, host.CONFIG_DIR)
-    leave_registration(host.CONFIG_DIR)
+        take_over(folder, data_dir, config_dir)
+    leave_registration(config_dir)
     flag = data_dir / "server/db/reset-flag"
     if flag.exists():
         flag.unlink()
-    config = host.settings(host.config_texts(host.CONFIG_DIR))
+    config = host.settings(host.config_texts(config_dir))
     began = int(time.time())
-    rc, out, err = run(command(machine["binary"], snapshot, timeout, config))
+    rc, out, err = run(command(machine["binary"], snapshot, timeout, config, distribution))
     run(["journalctl", "--sync"])
     said = run(["journalctl", f"--unit={UNIT}", f"--since=@{began}", "--output=cat", "--no-pager"])[1]
     lines = [line for line in said.splitlines() if line.strip()]
     closing = next((line for line in lines if SUCCESS in line), "")
     if not closing:
         last = "\n".join(lines[-15:]) or err or out
-        raise KubeError("reset the cluster", f"rke2 ended with {rc} and did not confirm it:\n{last}", rc)
+        raise KubeError("reset the cluster", f"{distribution.name} ended with {rc} and did not confirm it:\n{last}", rc)
     return closing
 
 

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""PRIVATE. RKE2's service on this machine: what it reads, when it starts, and why not (Python >= 3.8)."""
+"""PRIVATE. The service of RKE2 or k3s on this machine: what it reads, when it starts, and why not (Python >= 3.8)."""
 
 from __future__ import annotations
 
 import base64
+import functools
 import grp
 import pwd
 import secrets
@@ -11,9 +12,9 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any, Callable
 
-from .._common.distribution import RKE2
+from .._common.distribution import DISTRIBUTIONS, RKE2
 from .._common.values import as_bool
-from . import bootstrap, configuration, host, manifests, member
+from . import bootstrap, configuration, host, manifests, member, takeover
 from .kubectl import Kubectl
 from .settings import Machine
 
@@ -22,7 +23,7 @@ OPTIONS: dict[str, Any] = {
     "config": {}, "registries": {}, "files": {}, "environment": {}, "manifests": {}, "endpoint": "", "tls_sans": [],
     "node_name": "", "node_ip": "", "labels": {}, "default_labels": {}, "taints": [], "servers": [],
     "bootstrap": "auto", "was_joined": False, "restart_on_change": False, "restart": False, "names_only": False,
-    "join_timeout": 900,
+    "join_timeout": 900, "distribution": RKE2.name,
 }  # fmt: skip
 
 
@@ -31,7 +32,7 @@ def read(kind: str, node: Mapping[str, Any], **answers: Any) -> dict[str, Any]:
     found = {**OPTIONS, "type": kind, "cluster": None, "looks": [], "tokens": [], **node, **answers}
     # Extra variables and surveys hand over texts.
     found.update({name: as_bool(found[name]) for name, usual in OPTIONS.items() if isinstance(usual, bool)})
-    return {**found, "join_timeout": int(found["join_timeout"])}
+    return {**found, "join_timeout": int(found["join_timeout"]), "distribution": DISTRIBUTIONS[found["distribution"]]}
 
 
 def exists(find: Callable[[str], Any], name: str) -> bool:
@@ -50,9 +51,14 @@ class Service(Machine):
         super().__init__(run, check, root=root)
         self.options = options
         self.kind, self.name = options["type"], options["node_name"]
-        self.unit_name = RKE2.units[self.kind]
-        self.data_dir = options["config"].get("data-dir") or RKE2.data_dir
-        self.machine = look(run, self.data_dir)
+        self.distribution = options["distribution"]
+        self.unit_name, self.folder = self.distribution.units[self.kind], self.distribution.config_dir
+        self.config_file = f"{self.folder}/{configuration.CONFIG}"
+        self.data_dir = options["config"].get("data-dir") or self.distribution.data_dir
+        self.kubectl = Kubectl(run, self.data_dir, distribution=self.distribution)
+        self.machine = look(run, self.data_dir, self.distribution)
+        if self.machine["distribution"] != self.distribution.name:
+            raise member.MemberError(f"{self.name} has {self.machine['distribution']}, not {self.distribution.name}.")
         self.state = self.machine["services"][self.unit_name]
         self.active = self.state["active"] == "active"
         self.fresh = not self.state["running"] and not self.machine["etcd_data"]
@@ -69,8 +75,11 @@ class Service(Machine):
     def register_with(self, url: str) -> None:
         o = self.options
         found = configuration.registration(o["config"], o["labels"], o["taints"], url)
-        head = f"{host.MARK.decode()}rke2_{self.kind}).\n"
-        self.write_private(configuration.REGISTRATION, head + configuration.to_yaml(found), secret=False)
+        text = configuration.first_line(o) + configuration.to_yaml(found)
+        self.write_private(f"{self.folder}/{configuration.REGISTRATION}", text, secret=False)
+
+    def url_of(self, address: str) -> str:
+        return configuration.register_url(address, self.distribution)
 
     def configure(self) -> bool:
         """Write what is read at a start; True when that asks for a restart.
@@ -81,25 +90,28 @@ class Service(Machine):
         # Written by a run that was killed before the restart.
         stale = self.active and current["mtime"] > self.state["since"]
         wanted = configuration.texts(o)
-        self.differs = current["sha256"] != configuration.checksum(wanted)
+        self.differs = current["sha256"] != configuration.checksum(wanted) or current["in_unit"]
         if o["names_only"]:
             return self.rename(wanted) or stale
         if self.state["running"] and not o["restart_on_change"] and self.differs:
             return False
         self.make_etcd_user()
-        brought = host.read(self.path(configuration.BROUGHT)).splitlines()
+        brought = host.read(self.path(f"{self.folder}/{configuration.BROUGHT}")).splitlines()
         self.note_files({*brought, *o["files"]})
         for path, text in o["files"].items():
             self.write_private(path, text)
         written = False
         for path, text in wanted.items():
-            if path == configuration.CONFIG:
+            if path == self.config_file:
                 continue
             # What is no longer declared leaves its first line behind, so that the restart it asks for is not forgotten.
             if self.differs and (text or path in current["beside"]):
-                written |= self.write_private(path, text or f"{host.MARK.decode()}rke2_{self.kind}).\n")
-        secret = any(key in o["config"] for key in configuration.SECRET)
-        written |= self.write_private(configuration.CONFIG, wanted[configuration.CONFIG], secret)
+                written |= self.write_private(path, text or configuration.first_line(o))
+        # One that somebody else has written may hold a token.
+        is_foreign = current["exists"] and not self.read(self.config_file).startswith(host.MARK.decode())
+        secret = is_foreign or any(key in o["config"] for key in configuration.SECRET)
+        written |= self.write_private(self.config_file, wanted[self.config_file], secret)
+        written |= takeover.drop_foreign_settings(self, self.distribution, self.unit_name)
         # Nothing names them any more.
         for path in brought:
             if path not in o["files"] and self.path(path).exists():
@@ -111,17 +123,17 @@ class Service(Machine):
     def note_files(self, paths: Iterable[str]) -> None:
         """Remember which files are ours, so that one that is no longer declared can be removed."""
         text = "".join(f"{path}\n" for path in sorted(paths))
-        if text or self.path(configuration.BROUGHT).exists():
-            self.write_private(configuration.BROUGHT, text, secret=False)
+        if text or self.path(f"{self.folder}/{configuration.BROUGHT}").exists():
+            self.write_private(f"{self.folder}/{configuration.BROUGHT}", text, secret=False)
 
     def rename(self, wanted: Mapping[str, str]) -> bool:
         """Give the certificate other names, which can't wait for the next upgrade as the rest does."""
-        old = host.read(self.path(configuration.CONFIG))
+        old = host.read(self.path(self.config_file))
         new = configuration.with_names(old, configuration.server_names(self.options))
         # Of the files beside it nothing changes.
-        before = configuration.checksum({**wanted, configuration.CONFIG: old}) == self.machine["config"]["sha256"]
-        self.differs = not before or new != wanted[configuration.CONFIG]
-        return self.write_private(configuration.CONFIG, new)
+        before = configuration.checksum({**wanted, self.config_file: old}) == self.machine["config"]["sha256"]
+        self.differs = not before or new != wanted[self.config_file]
+        return self.write_private(self.config_file, new)
 
     def make_etcd_user(self) -> None:
         """etcd runs as this user in a hardened cluster."""
@@ -144,9 +156,9 @@ class Service(Machine):
         for row in self.options["tokens"]:
             if "content" in row:
                 text = base64.b64decode(row["content"]).decode()
-                self.write_private(f"{RKE2.config_dir}/{row['item']}-token", text)
+                self.write_private(f"{self.folder}/{row['item']}-token", text)
         for kind in ("server", "agent") if new_cluster else ():
-            name = f"{RKE2.config_dir}/{kind}-token"
+            name = f"{self.folder}/{kind}-token"
             if not host.read(self.path(name)).strip():
                 self.write_private(name, secrets.token_hex(32))
 
@@ -170,7 +182,7 @@ class Service(Machine):
         if self.kind == "server":
             about.update({name: self.options[name] for name in ("labels", "default_labels", "taints")})
         clock = member.Clock(self.options["join_timeout"])
-        before, after, _node = member.present(self.run, Kubectl(self.run, self.data_dir), about, clock, self.check)
+        before, after, _node = member.present(self.run, self.kubectl, about, clock, self.check)
         if before != after:
             self.changes.append(f"change node {self.name}")
             texts = [configuration.to_yaml(each) for each in (before, after)]
@@ -179,14 +191,14 @@ class Service(Machine):
 
     @property
     def dry(self) -> bool:
-        """--check on a machine without RKE2: nothing can be compared, it is only said what would be done."""
-        return self.check and not (self.machine["config"]["exists"] and self.state["exists"])
+        """--check on an empty machine: nothing can be compared, it is only said what would be done."""
+        return self.check and not (self.state["exists"] and (self.active or self.machine["config"]["exists"]))
 
     def ask_around(self) -> None:
         o = self.options
         others = [each for each in o["servers"] if self.kind == "agent" or each["name"] != self.name]
         end = [{"name": "", "address": o["endpoint"]}] if o["endpoint"] else []
-        found = host.probe_all([*others, *end])
+        found = host.probe_all([*others, *end], ask=functools.partial(host.probe, port=self.distribution.register_port))
         self.endpoint_answers = bool(end) and found.pop()["ping"]
         self.around = found
 
@@ -199,7 +211,7 @@ class Service(Machine):
         return {
             "changed": bool(self.changes), "diff": self.diff, "config_differs": self.differs, "active": self.active,
             "data_dir": self.data_dir, "dry": self.dry, "via": self.live[0]["name"] if self.live else "",
-            "scripts": f"{self.machine['prefix']}/bin", "distribution": RKE2._asdict(), **more,
+            "distribution": self.distribution._asdict(), **more,
         }  # fmt: skip
 
 
@@ -209,6 +221,7 @@ class Service(Machine):
 def insist_on_servers(service: Service) -> None:
     """Refuse to go on while an agent has nobody to register with."""
     o, refused = service.options, f"{service.name} can't become an agent"
+    ports = " and ".join(map(str, service.distribution.ports))
     # A load balancer may take a while to find out that the first server is up.
     clock = member.Clock(0 if service.check or service.active and not o["tokens"] else 30, interval=5)
     while True:
@@ -216,17 +229,17 @@ def insist_on_servers(service: Service) -> None:
         if not service.live:
             asked = ", ".join(each["address"] for each in o["servers"])
             raise member.MemberError(
-                f"{refused}: no server's API answers ({asked}, ports {RKE2.register_port} and {RKE2.api_port}). Bring "
-                "a server up first, and see that this machine reaches it."
+                f"{refused}: no server's API answers ({asked}, TCP {ports}). Bring a server up first, and see that "
+                "this machine reaches it."
             )
         if service.endpoint_answers or not o["endpoint"] or service.active and not o["tokens"]:
             return
         if not clock.tick():
             break
     raise member.MemberError(
-        f"{refused}: the end point {o['endpoint']} does not answer on port {RKE2.register_port}, though "
-        f"{service.live[0]['name']} does. Look at the load balancers (systemctl status keepalived haproxy). One of "
-        f"your own has to pass TCP {RKE2.register_port} and {RKE2.api_port} on to each server."
+        f"{refused}: the end point {o['endpoint']} does not answer on port {service.distribution.register_port}, "
+        f"though {service.live[0]['name']} does. Look at the load balancers (systemctl status keepalived haproxy). "
+        f"One of your own has to pass TCP {ports} on to each server."
     )
 
 
@@ -253,7 +266,7 @@ def agent(service: Service) -> dict[str, Any]:
     current = service.machine["config"]["server"]
     # Without an end point the agent keeps the server that it registered with.
     address = o["endpoint"] or service.live[0]["address"]
-    service.register_with(current if current and not o["endpoint"] else configuration.register_url(address))
+    service.register_with(current if current and not o["endpoint"] else service.url_of(address))
     due = service.configure()
     # One that has been trying to get in read its token when it was started, and that may have ended. A kubelet
     # registers only then.
@@ -290,9 +303,9 @@ def server(service: Service) -> dict[str, Any]:
         first = o["cluster"].get("first_voter")
         if service.fresh:
             refused = "" if first else bootstrap.refusal(o, service.around, service.endpoint_answers)
-            if refused:
+            if refused := service.distribution.reword(refused):
                 raise member.MemberError(f"{service.name} can't become a server: {refused}.")
-            url = configuration.register_url(first["address"]) if first else ""
+            url = service.url_of(first["address"]) if first else ""
         if service.dry:
             alone = not service.around or o["servers"][0]["name"] == service.name
             way = "start a new cluster" if alone else "join the server that is started before it"
@@ -305,11 +318,11 @@ def server(service: Service) -> dict[str, Any]:
         return service.result()
     service.make_snapshot_dir()
     due = service.configure()
-    written = manifests.converge(Kubectl(service.run, service.data_dir), o["manifests"], service.check)
+    written = manifests.converge(service.kubectl, o["manifests"], service.check)
     service.changes += written["written"] + written["removed"]
     service.start(service.state["running"] and (due or o["restart"]))
     votes = [] if as_bool(o["config"].get("disable-etcd")) else ["voter"]
     service.wait("service", "api", "ready", *votes)
     # Once a member, a server names the end point; without one it keeps the server that it joined.
-    service.register_with(configuration.register_url(o["endpoint"]) or url)
+    service.register_with(service.url_of(o["endpoint"]) or url)
     return service.result()

@@ -6,3 +6,4 @@ artifact_mirror_texts: {}
 artifact_mirror_charts: []
 artifact_mirror_images: []
 artifact_mirror_port: 8080
+artifact_mirror_architectures: [amd64]

@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-3.0-or-later
-# fetch_images.sh FOLDER ARCHIVE IMAGE MANIFEST: one archive in OCI's layout, of an image or of those that a manifest names.
+# fetch_images.sh FOLDER ARCHIVE IMAGE MANIFEST ARCHITECTURE:
+# one archive in OCI's layout, of an image or of those that a manifest names.
 set -eu
 umask 022
 cd "$1"
@@ -15,7 +16,7 @@ for image in $images; do
     */*) image=docker.io/$image ;;
     *) image=docker.io/library/$image ;;
     esac
-    skopeo copy --quiet --override-os linux --override-arch amd64 "docker://$image" "oci:$archive.layout:$image"
+    skopeo copy --quiet --override-os linux --override-arch "$5" "docker://$image" "oci:$archive.layout:$image"
 done
 tar --create --file "$archive" --directory "$archive.layout" oci-layout index.json blobs
 rm -r "$archive.layout"

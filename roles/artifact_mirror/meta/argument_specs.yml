@@ -41,6 +41,11 @@ argument_specs:
         type: list
         elements: str
         default: []
+      artifact_mirror_architectures:
+        description: Those for which the images of O(artifact_mirror_charts) are fetched.
+        type: list
+        elements: str
+        default: [amd64]
       artifact_mirror_images:
         description: Archives of container images, which RKE2 imports. Paths are below O(artifact_mirror_dir).
         type: list
@@ -56,6 +61,9 @@ argument_specs:
             type: str
           manifest:
             description: Path of a manifest among O(artifact_mirror_files), whose workloads' images it gets.
+            type: str
+          architecture:
+            description: Of its images; without it, V(amd64).
             type: str
       artifact_mirror_port:
         description: Port of the web server; 0 leaves serving the folder to you.

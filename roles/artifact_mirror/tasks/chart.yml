@@ -13,16 +13,17 @@
     cmd: |
       set -eu
       rm -f "$ARCHIVE" "$ARCHIVE.partial"
-      skopeo copy --override-os linux --override-arch amd64 "docker://$IMAGE" "docker-archive:$ARCHIVE.partial:$IMAGE"
+      skopeo copy --override-os linux --override-arch {{ item | quote }} "docker://$IMAGE" "docker-archive:$ARCHIVE.partial:$IMAGE"
       chmod 0644 "$ARCHIVE.partial"
       mv "$ARCHIVE.partial" "$ARCHIVE"
       cd "$(dirname "$ARCHIVE")"
       sha256sum "$(basename "$ARCHIVE")" > "$ARCHIVE.sha256"
     creates: "{{ __artifact_mirror_archive }}.sha256"
+  loop: "{{ artifact_mirror_architectures }}"
   environment:
     ARCHIVE: "{{ __artifact_mirror_archive }}"
     IMAGE: "{{ __artifact_mirror_values.image.repository }}:{{ __artifact_mirror_values.image.tag or __artifact_mirror_about.appVersion }}"
   vars:
-    __artifact_mirror_archive: "{{ __artifact_mirror_chart | regex_replace('\\.tgz$', '.images.tar') }}"
+    __artifact_mirror_archive: "{{ __artifact_mirror_chart | regex_replace('\\.tgz$', '') }}.{{ item }}.tar"
     __artifact_mirror_about: "{{ __artifact_mirror_look.results[0].stdout | from_yaml }}"
     __artifact_mirror_values: "{{ __artifact_mirror_look.results[1].stdout | from_yaml }}"

@@ -38,7 +38,7 @@
   ansible.builtin.script:
     cmd: >-
       fetch_images.sh {{ artifact_mirror_dir | quote }} {{ item.archive | quote }}
-      {{ item.image | default('') | quote }} {{ item.manifest | default('') | quote }}
+      {{ item.image | default('') | quote }} {{ item.manifest | default('') | quote }} {{ item.architecture | default('amd64') | quote }}
     creates: "{{ artifact_mirror_dir }}/{{ item.archive }}.sha256"
   loop: "{{ artifact_mirror_images }}"
   loop_control:

@@ -10,8 +10,8 @@
 - name: Take kured out of the cluster
   ansible.builtin.command:
     argv:
-      - "{{ kured_data_dir }}/bin/kubectl"
-      - --kubeconfig=/etc/rancher/rke2/rke2.yaml
+      - kubectl
+      - --kubeconfig={{ kured_data_dir }}/server/cred/admin.kubeconfig
       - --namespace=kube-system
       - delete
       - --ignore-not-found
@@ -19,6 +19,8 @@
       - helmcharts.helm.cattle.io/kured
       # What RKE2 remembers of the manifest: else the same one would not be applied when it comes back.
       - addons.k3s.cattle.io/{{ __kured_manifest | basename | splitext | first }}
+  environment:
+    PATH: "{{ kured_data_dir }}/bin:{{ kured_data_dir }}/data/current/bin:/usr/bin:/bin" # of RKE2, and of k3s
   register: __kured_deleted
   changed_when: __kured_deleted.stdout | length > 0
   when: __kured_written.stat.exists

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-rke2_agent_artifact_url: https://github.com/rancher/rke2/releases/download
+rke2_agent_distribution: rke2
+rke2_agent_artifact_url: ''
 rke2_agent_validate_certs: true
 rke2_agent_config: {}
 rke2_agent_registries: {}

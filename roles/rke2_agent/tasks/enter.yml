@@ -15,9 +15,10 @@
 # It ends by itself. A member is known by its certificate, so it needs none to start again (k3s#6663).
 - name: Make a token for this join
   ansible.builtin.command:
-    argv: [rke2, token, create, --ttl, "{{ rke2_agent_join_timeout | int + 300 }}s", --description, "{{ rke2_agent_node_name }}"]
+    argv: ["{{ __rke2_common_service.distribution.name }}", token, create,
+           --ttl, "{{ rke2_agent_join_timeout | int + 300 }}s", --description, "{{ rke2_agent_node_name }}"]
   environment:
-    PATH: /usr/local/bin:/opt/rke2/bin:/usr/sbin:/usr/bin:/sbin:/bin
+    PATH: "{{ __rke2_common_service.distribution.prefixes | join('/bin:') }}/bin:/usr/sbin:/usr/bin:/sbin:/bin"
     KUBECONFIG: "{{ __rke2_common_service.distribution.kubeconfig }}"
   delegate_to: "{{ __rke2_common_service.via }}"
   register: __rke2_agent_token

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-rke2_common_artifact_url: https://github.com/rancher/rke2/releases/download
-rke2_common_data_dir: /var/lib/rancher/rke2
+rke2_common_artifact_url: ''
+rke2_common_data_dir: ''
 rke2_common_validate_certs: true
 rke2_common_environment: {}
 rke2_common_node_name: "{{ inventory_hostname }}"

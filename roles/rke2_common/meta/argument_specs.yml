@@ -2,12 +2,13 @@
 ---
 argument_specs:
   main:
-    short_description: Install an RKE2 release from its tarball
+    short_description: Install a release of RKE2 or k3s
     description:
       - >-
         What RKE2's own installer does for a tarball, verified and repeatable. The tarball is checked against the
         release's list of checksums, unpacked under C(/usr/local) (or C(/opt/rke2), where C(/usr/local) is a mount
         point or not writable), and the units are put in place. Nothing is enabled or started.
+      - A version of k3s is one program. It goes to C(/usr/local/bin) with two scripts, and gets its units from here.
       - >-
         A machine that is or was a member keeps the version it has, and the fact C(rke2_common_version_differs) names it.
         RKE2 versions are changed by an upgrade, which goes through the cluster in the right order.
@@ -18,13 +19,13 @@ argument_specs:
         type: str
         required: true
       rke2_common_artifact_url: &artifact_url
-        description: Base URL of the releases; the version follows, with its C(+) as C(%2B).
+        description: Base URL of the releases, if not the distribution's own; the version follows, with its C(+) as C(%2B).
         type: str
-        default: https://github.com/rancher/rke2/releases/download
+        default: ''
       rke2_common_data_dir: &data_dir
-        description: RKE2's data directory, to see whether the machine was a member.
+        description: The data directory, where it is not the usual one.
         type: path
-        default: /var/lib/rancher/rke2
+        default: ''
       rke2_common_validate_certs: &validate_certs
         description: Whether to check the certificate of the server that the release comes from.
         type: bool
@@ -45,6 +46,10 @@ argument_specs:
             description: Its checksum, as M(slipway.cluster.download) takes it.
             type: str
             required: true
+          architecture:
+            description: Only machines of this one take it.
+            type: str
+            choices: [amd64, arm64]
       rke2_common_environment: &environment
         description: Environment of the download, such as C(HTTPS_PROXY).
         type: dict
@@ -72,10 +77,6 @@ argument_specs:
     description:
       - Unmounts their volumes first, since scripts of older releases delete what is in those that are still mounted.
     options:
-      rke2_common_folder:
-        description: Where RKE2's scripts are.
-        type: path
-        required: true
       rke2_common_data_dir: *data_dir
   uninstall:
     short_description: Take RKE2, its data, mounts and interfaces off a machine

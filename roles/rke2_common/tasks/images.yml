@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Archives of container images from a mirror. RKE2 imports them when it starts, and new ones while it runs. Also on nodes that
+# Archives of container images from a mirror. A node imports them when it starts, and new ones while it runs. Also on nodes that
 # need no other release, since other charts need other images.
 ---
 - name: Make a place for the container images
   ansible.builtin.file:
-    path: "{{ rke2_common_data_dir }}/agent/images"
+    path: "{{ __rke2_common_look.host.data_dir }}/agent/images"
     state: directory
     owner: root
     group: root
@@ -15,7 +15,7 @@
   slipway.cluster.download:
     url: "{{ item.url }}"
     checksum: "{{ item.checksum }}"
-    dest: "{{ rke2_common_data_dir }}/agent/images/{{ item.url | basename }}"
+    dest: "{{ __rke2_common_look.host.data_dir }}/agent/images/{{ item.url | basename }}"
     environment: "{{ rke2_common_environment }}"
     validate_certs: "{{ rke2_common_validate_certs }}"
   loop: "{{ rke2_common_images }}"
@@ -23,4 +23,4 @@
     label: "{{ item.url | basename }}"
   retries: 3
   delay: 5
-  when: not ansible_check_mode
+  when: not ansible_check_mode and item.architecture | default(none) in [none, __rke2_common_look.host.arch]

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Refuse machines that the tarball is not for
+- name: Refuse machines that the release is not for
   ansible.builtin.fail:
-    msg: "RKE2 can't be installed on {{ inventory_hostname }}: {{ __rke2_common_look.release.refusal }}."
+    msg: "{{ rke2_common_version }} can't be installed on {{ inventory_hostname }}: {{ __rke2_common_look.release.refusal }}."
   when: __rke2_common_look.release.refusal | length > 0
 
 - name: Report that a member keeps another version (run upgrade to change it)
@@ -33,49 +33,10 @@
     - name: Fetch it
       ansible.builtin.import_tasks: fetch.yml
 
-    - name: Make the prefix
-      ansible.builtin.file:
-        path: "{{ __rke2_common_look.host.prefix }}"
-        state: directory
-        owner: root
-        group: root
-        mode: "0755"
-      when: __rke2_common_look.host.prefix != '/usr/local'
+    - name: Put it in place
+      ansible.builtin.include_tasks: "{{ __rke2_common_look.distribution.packaging }}.yml"
 
-    # Older releases of the module for it leave out a file whose size and time are the same, whatever it holds.
-    - name: Unpack
-      ansible.builtin.command: # noqa: command-instead-of-module
-        argv: [tar, --extract, --gzip, --no-same-owner, --no-overwrite-dir,
-               --file, "{{ __rke2_common_look.release.file }}", --directory, "{{ __rke2_common_look.host.prefix }}"]
-      changed_when: true
-      when: not ansible_check_mode
-
-    - name: Fit the files to a prefix that systemd does not search
-      when:
-        - __rke2_common_look.host.prefix != '/usr/local'
-        - not ansible_check_mode
-      block:
-        - name: Name the prefix in units and scripts
-          ansible.builtin.replace:
-            path: "{{ __rke2_common_look.host.prefix }}/{{ item }}"
-            regexp: /usr/local
-            replace: "{{ __rke2_common_look.host.prefix }}"
-          loop:
-            - "lib/systemd/system/{{ __rke2_common_look.distribution.units.server }}.service"
-            - "lib/systemd/system/{{ __rke2_common_look.distribution.units.agent }}.service"
-            - "bin/{{ __rke2_common_look.distribution.binary }}-uninstall.sh"
-
-        - name: Put the units where systemd finds them
-          ansible.builtin.copy:
-            src: "{{ __rke2_common_look.host.prefix }}/lib/systemd/system/{{ item }}.service"
-            dest: "/etc/systemd/system/{{ item }}.service"
-            remote_src: true
-            owner: root
-            group: root
-            mode: "0644"
-          loop: "{{ __rke2_common_look.distribution.units.values() | list }}"
-
-    # A tarball brings none, and RKE2 would run outside of its policy.
+    # A download brings none, and the program would run outside of its policy.
     - name: Give the files the labels that SELinux has for them
       ansible.builtin.command:
         argv: [restorecon, -i, "{{ __rke2_common_look.host.binary }}", "{{ __rke2_common_look.host.binary }}-killall.sh",
@@ -85,14 +46,14 @@
       when: not ansible_check_mode
 
     # As RKE2's own installer does, whose uninstaller removes them.
-    - name: Let fapolicyd allow what RKE2 unpacks
+    - name: Let fapolicyd allow what the program unpacks
       ansible.builtin.shell:
         cmd: |
           test -d /etc/fapolicyd/rules.d || exit 0
           for allowed in path={{ __rke2_common_look.host.binary }} \
                          dir=/var/lib/rancher/ dir=/var/lib/kubelet/ dir=/opt/cni/ dir=/run/k3s/; do
               echo "allow perm=any all : $allowed"
-          done >/etc/fapolicyd/rules.d/80-rke2.rules &&
+          done >/etc/fapolicyd/rules.d/80-{{ __rke2_common_look.distribution.name }}.rules &&
           fagenrules --load && systemctl try-restart fapolicyd
       changed_when: true
       when: not ansible_check_mode

@@ -99,7 +99,7 @@
   delegate_to: "{{ __rke2_common_remover }}"
   when: rke2_common_is_server
 
-- name: Take RKE2 off the machine
+- name: Take Kubernetes off the machine
   ansible.builtin.import_tasks: uninstall.yml
   when: rke2_common_uninstall
 

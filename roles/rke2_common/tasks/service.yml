@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # What the roles rke2_server and rke2_agent have in common. The module takes their variables, and decides.
 ---
-- name: Keep RKE2 as it should be
+- name: Keep the service as it should be
   slipway.cluster.rke2_service:
     type: "{{ rke2_common_type }}"
     cluster: "{{ rke2_common_cluster | default(omit) }}"

@@ -10,22 +10,19 @@
 
 - name: Stop every pod and let go of its volumes
   ansible.builtin.include_tasks: stop.yml
-  vars:
-    rke2_common_folder: "{{ __rke2_common_look.host.uninstall | dirname }}"
   when: &installed __rke2_common_look.host.uninstall | default('') | length > 0
 
 # It ends with an error where the data directory is a mount of its own, which it can empty but not remove. That comes last.
-- name: Stop RKE2 and remove it from the machine
+- name: Remove Kubernetes from the machine
   ansible.builtin.shell:
     cmd: "{{ __rke2_common_look.host.uninstall }} || test ! -e {{ __rke2_common_look.host.binary }}"
     removes: "{{ __rke2_common_look.host.uninstall }}"
-  environment:
-    RKE2_DATA_DIR: "{{ rke2_common_data_dir }}"
+  environment: "{{ __rke2_common_scripts }}"
   async: "{{ 0 if ansible_check_mode else 600 }}"
   poll: "{{ 0 if ansible_check_mode else 3 }}"
   when: *installed
 
-# RKE2's own uninstaller knows nothing of these; the machine may get another job.
+# The uninstaller knows nothing of these; the machine may get another job.
 - name: Remove the environment of its service
   ansible.builtin.file:
     path: "{{ item }}"

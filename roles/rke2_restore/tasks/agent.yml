@@ -22,7 +22,6 @@
     name: slipway.cluster.rke2_common
     tasks_from: stop
   vars:
-    rke2_common_folder: "{{ __rke2_restore_look.host.prefix }}/bin"
     rke2_common_data_dir: "{{ rke2_restore_data_dir }}"
   when: __rke2_restore_same and rke2_restore_file | length > 0
 
@@ -42,13 +41,12 @@
         name: slipway.cluster.rke2_common
         tasks_from: stop
       vars:
-        rke2_common_folder: "{{ __rke2_restore_look.host.prefix }}/bin"
         rke2_common_data_dir: "{{ rke2_restore_data_dir }}"
 
     - name: List its keys, and where it found its servers
       ansible.builtin.find:
         paths: ["{{ rke2_restore_data_dir }}/agent", "{{ rke2_restore_data_dir }}/agent/etc"]
-        patterns: ["*.crt", "*.key", "*.kubeconfig", "rke2-*load-balancer.json"]
+        patterns: ["*.crt", "*.key", "*.kubeconfig", "*-load-balancer.json"]
       register: __rke2_restore_keys
 
     # Its certificate goes last: it is what a run that comes after a killed one sees.

@@ -15,9 +15,14 @@
         state: absent
       changed_when: false # it belongs to the run
 
+- name: Look at the machine
+  slipway.cluster.rke2_install_info:
+    data_dir: "{{ rke2_restore_data_dir }}"
+  register: __rke2_restore_look
+
 - name: Start the server
   ansible.builtin.systemd_service:
-    name: rke2-server
+    name: "{{ __rke2_restore_look.distribution.units.server }}"
     state: started
     enabled: true
     no_block: true # the unit has no start timeout; the waits below have a deadline and explain
@@ -28,7 +33,7 @@
     - name: Wait for the API server
       slipway.cluster.rke2_member:
         node: "{{ inventory_hostname }}"
-        unit: rke2-server
+        unit: "{{ __rke2_restore_look.distribution.units.server }}"
         data_dir: "{{ rke2_restore_data_dir }}"
         wait_for: [api]
         wait_timeout: "{{ rke2_restore_timeout }}"
@@ -42,7 +47,7 @@
     - name: Wait until the server is a voter
       slipway.cluster.rke2_member:
         node: "{{ inventory_hostname }}"
-        unit: rke2-server
+        unit: "{{ __rke2_restore_look.distribution.units.server }}"
         data_dir: "{{ rke2_restore_data_dir }}"
         wait_for: [service, api, voter]
         wait_timeout: "{{ rke2_restore_timeout }}"

@@ -18,5 +18,4 @@
     name: slipway.cluster.rke2_common
     tasks_from: stop
   vars:
-    rke2_common_folder: "{{ __rke2_restore_look.host.prefix }}/bin"
     rke2_common_data_dir: "{{ rke2_restore_data_dir }}"

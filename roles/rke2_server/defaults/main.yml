@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-rke2_server_artifact_url: https://github.com/rancher/rke2/releases/download
+rke2_server_distribution: rke2
+rke2_server_artifact_url: ''
 rke2_server_validate_certs: true
 rke2_server_config: {}
 rke2_server_registries: {}

@@ -13,14 +13,19 @@ argument_specs:
         type: str
         required: true
       rke2_server_artifact_url: &artifact_url
-        description: Base URL of the releases; the version follows, with its C(+) as C(%2B).
+        description: Base URL of the releases, if not the distribution's own; the version follows, with its C(+) as C(%2B).
         type: str
-        default: https://github.com/rancher/rke2/releases/download
+        default: ''
       rke2_server_validate_certs: &validate_certs
         description: Whether to check the certificate of the server that the release comes from.
         type: bool
         default: true
       <<: &node
+        rke2_server_distribution: &distribution
+          description: What the version and the settings are of. The role C(k3s_server) is this one with V(k3s).
+          type: str
+          choices: [rke2, k3s]
+          default: rke2
         rke2_server_config: &config
           description: >-
             RKE2's own settings, as in C(config.yaml). The keys that this role manages (C(server), C(token*),
@@ -163,6 +168,7 @@ argument_specs:
       Sets the fact C(rke2_server_expected_sha256), the checksum of C(config.yaml) with registries and environment. Changes
       nothing.
     options:
+      rke2_server_distribution: *distribution
       rke2_server_config: *config
       rke2_server_registries: *registries
       rke2_server_files: *files

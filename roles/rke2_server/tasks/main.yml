@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Install RKE2
+- name: Install the release
   ansible.builtin.import_tasks: install.yml
 
 - name: Bring the server into the cluster

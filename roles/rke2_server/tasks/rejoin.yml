@@ -7,7 +7,6 @@
     name: slipway.cluster.rke2_common
     tasks_from: stop
   vars:
-    rke2_common_folder: "{{ __rke2_common_service.scripts }}"
     rke2_common_data_dir: "{{ __rke2_common_service.data_dir }}"
 
 - name: Mark the data as given up

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The life of examples/existing, in a lab without Proxmox VE. Each test goes on with what the one before has left."""
+"""The life of examples/existing and examples/k3s, in a lab without Proxmox VE.
+
+Each test goes on with what the one before has left.
+"""
 
 from __future__ import annotations
 
@@ -22,9 +25,9 @@ DICE = random.Random(SEED)
 TRACES = """sudo sh -c '
 find /etc/rancher /etc/cni /etc/slipway /opt/cni /usr/local/bin /var/lib/slipway /var/cache/slipway \
      /var/lib/rancher /var/lib/kubelet /etc/keepalived/keepalived.conf
-find /etc -name "*slipway*" -o -name "*rke2*"
+find /etc -name "*slipway*" -o -name "*rke2*" -o -name "*k3s*"
 sha256sum /etc/fstab; ip -o address | cut -d" " -f2-7; nft list ruleset | grep -iE "kube|cni|flannel"
-findmnt -rn -o TARGET | grep -E "kubelet/|k3s|netns/"; pgrep -l "kube|containerd|etcd|rke2|keepalived|haproxy"
+findmnt -rn -o TARGET | grep -E "kubelet/|k3s|netns/"; pgrep -l "kube|containerd|etcd|rke2|k3s|keepalived|haproxy"
 ' 2>/dev/null; true"""
 
 SWITCH = """case $1 in
@@ -34,10 +37,10 @@ status) {lab} status | grep -q 'pc4 .*runs' && echo on || echo off ;;
 esac"""
 
 
-@pytest.fixture(scope="module")
-def home():
+@pytest.fixture(scope="module", params=["existing", "k3s"])
+def home(request):
     print(f"replay with SLIPWAY_SEED={SEED}")
-    machines = Machines("existing")
+    machines = Machines(request.param, request.param)
     machines.start_listed()
     machines.before = {name: machines.lab.on(name, TRACES) for name in NODES}
     yield machines
@@ -48,15 +51,16 @@ def test_all_that_is_wrong_is_told_at_once_and_nothing_is_touched(home):
     keys = home.known_hosts.read_text()
     home.known_hosts.write_text("".join(line for line in keys.splitlines(True) if not line.startswith("192.0.2.23 ")))
     home.lab.on("pc4", "sudo mkdir -p /var/lib/rancher/k3s/agent")
-    home.group("rke2_server")["pc4"] = {"slipway_lables": {"a": "b"}}
+    home.group("server")["pc4"] = {"slipway_lables": {"a": "b"}}
     told = home.run("site", well=False, endpoint={"vip": "192.0.2.1"}).output
     home.known_hosts.write_text(keys)
     home.lab.on("pc4", "sudo rm -r /var/lib/rancher/k3s")
-    del home.group("rke2_server")["pc4"]
+    del home.group("server")["pc4"]
+    name = home.distribution
     for words in (
         "mini3: it can't be reached: ", "Host key verification failed", "accept_new",
-        "pc4: it holds k3s (/var/lib/rancher/k3s)", "pc4: it is in the groups rke2_server and rke2_agent",
-        "did you mean slipway_labels?", "rke2_server: 4 servers", "slipway_endpoint.vip: 192.0.2.1 is in use by",
+        "pc4: it holds k3s (/var/lib/rancher/k3s)", f"pc4: it is in the groups {name}_server and {name}_agent",
+        "did you mean slipway_labels?", f"{name}_server: 4 servers", "slipway_endpoint.vip: 192.0.2.1 is in use by",
     ):  # fmt: skip
         assert words in told
     assert "mini1 would start a new cluster" in home.run("site", "--check").output
@@ -64,7 +68,7 @@ def test_all_that_is_wrong_is_told_at_once_and_nothing_is_touched(home):
 
 
 def test_a_killed_site_goes_on_and_a_second_one_changes_nothing(home):
-    home.group("rke2_agent")["pc4"]["slipway_labels"] = {"disk": "ssd"}
+    home.group("agent")["pc4"]["slipway_labels"] = {"disk": "ssd"}
     home.kill("site", "Bring it into the cluster", DICE.uniform(0, 10))
     # Its relays give the lock back, so a run from another controller needn't wait.
     wait_for(lambda: not home.lab.on("mini2", "sudo find /var/lib/slipway -name '*.lock'"), 10, "the lock is free")
@@ -80,10 +84,10 @@ def test_a_killed_site_goes_on_and_a_second_one_changes_nothing(home):
 def test_another_inventory_gets_none_of_the_machines(home):
     told = home.run("site", well=False, cluster="work").output
     assert "mini1: it is the host mini1 of the cluster home" in told
-    agent = home.group("rke2_agent").pop("pc4")
-    home.group("rke2_agent")["big"] = agent
+    agent = home.group("agent").pop("pc4")
+    home.group("agent")["big"] = agent
     told = home.run("site", well=False).output
-    home.group("rke2_agent")["pc4"] = home.group("rke2_agent").pop("big")
+    home.group("agent")["pc4"] = home.group("agent").pop("big")
     assert "big: it is the host pc4 of a cluster home, by another inventory" in told
     assert "pc4: home has this agent, and the inventory doesn't" in told
 
@@ -129,14 +133,14 @@ def test_a_fifth_machine_joins_and_leaves_also_when_that_is_killed(home):
     home.start("pc5", "192.0.2.42")
     before = home.lab.on("pc5", TRACES)
     assert "Put the machine into the group" in home.run("add_host", well=False, **fifth).output
-    home.group("rke2_agent")[name] = {"ansible_host": "192.0.2.42"}
+    home.group("agent")[name] = {"ansible_host": "192.0.2.42"}
     assert f"{name}: as agent" in home.run("status").output
     home.kill("join_host", "PLAY [Prepare the hosts]", DICE.uniform(0, 20), **fifth)
     home.run("join_host", **fifth)
     assert home.ready() == [*NODES, name]
     home.kill("delete_host", "Empty the node", DICE.uniform(0, 10), confirm=name, **fifth)
     home.delete(name)
-    del home.group("rke2_agent")[name]
+    del home.group("agent")[name]
     assert home.ready() == NODES
     assert home.lab.on("pc5", TRACES) == before
 
@@ -153,7 +157,7 @@ def test_an_upgrade_and_reboots_hand_the_address_over(home):
     print(traffic.result)
     assert traffic.result["lost"] == []
     assert traffic.result["reads"]["longest_gap_ms"] < 15_000
-    assert {node["version"] for node in home.lab.nodes()} == {NEW}
+    assert {node["version"] for node in home.lab.nodes()} == {home.lab.version_of(NEW)}
     home.changes_nothing(NODES)
 
 
@@ -215,7 +219,7 @@ def test_the_address_goes_to_a_load_balancer_and_back(home):
 
 @pytest.mark.long
 def test_repair_restarts_and_switches_an_agent_and_says_that_a_dead_server_needs_a_person(home):
-    home.lab.on("pc4", "sudo systemctl stop rke2-agent")
+    home.lab.on("pc4", f"sudo systemctl stop {home.distribution}-agent")
     wait_for(lambda: home.ready() == SERVERS, 90, "pc4 is NotReady")
     home.kill("repair", "PLAY [Bring them back]", DICE.uniform(0, 4), target_hosts="pc4")
     home.run("repair", target_hosts="pc4")
@@ -223,7 +227,7 @@ def test_repair_restarts_and_switches_an_agent_and_says_that_a_dead_server_needs
     lab, power = home.lab.command()[0], home.lab.work / "power"
     power.write_text(SWITCH.format(lab=lab))
     commands = {f"{each}_command": f"sh {power} {each}" for each in ("on", "off", "status")}
-    home.group("rke2_agent")["pc4"]["slipway_power"] = {"driver": "command", **commands}
+    home.group("agent")["pc4"]["slipway_power"] = {"driver": "command", **commands}
     home.lab.call("kill", "pc4")
     wait_for(lambda: home.ready() == SERVERS, 90, "pc4 is NotReady")
     home.run("repair", target_hosts="pc4")
@@ -249,20 +253,20 @@ def test_a_dead_server_is_deleted_cleaned_when_it_is_back_and_joins_again(home):
 def test_a_deleted_server_is_left_as_it_was(home):
     holder = home.holder()
     told = home.delete(holder).output
-    assert f"remove {holder} from the group rke2_server in inventory.yml, line " in told
+    assert f"remove {holder} from the group {home.distribution}_server in inventory.yml, line " in told
     assert home.lab.on(holder, TRACES) == home.before[holder]
-    del home.group("rke2_server")[holder]
+    del home.group("server")[holder]
     assert home.lab.voters() == 2
     assert "home: healthy" in home.run("status").output
 
 
 @pytest.mark.long
 def test_a_member_whose_line_is_gone_leaves_the_cluster_and_its_machine_is_not_touched(home):
-    agent = home.group("rke2_agent").pop("pc4")
+    agent = home.group("agent").pop("pc4")
     assert "pc4 is not in the inventory, so it was not cleaned" in home.delete("pc4").output
     assert "pc4" not in home.ready()
-    assert home.lab.on("pc4", "ls /usr/local/bin/rke2")
-    home.group("rke2_agent")["pc4"] = agent
+    assert home.lab.on("pc4", f"ls /usr/local/bin/{home.distribution}")
+    home.group("agent")["pc4"] = agent
 
 
 def test_destroy_leaves_all_machines_as_they_were(home):
@@ -279,8 +283,8 @@ def test_one_server_grows_to_three_that_are_reached_in_other_ways(home):
     home.lab.on("mini2", f"sudo sh -c '{owner}'", reads=f"owner:{password}\n")
     known, key = home.variables["ansible_ssh_common_args"], home.variables["ansible_ssh_private_key_file"]
     jump = f"{known} -o ProxyCommand='ssh {known} -i {key} -W %h:%p admin@192.0.2.41'"
-    servers, endpoint = home.group("rke2_server"), home.variables.pop("slipway_endpoint")
-    home.group("rke2_agent").clear()
+    servers, endpoint = home.group("server"), home.variables.pop("slipway_endpoint")
+    home.group("agent").clear()
     servers.clear()
     servers["mini2"] = {"ansible_host": "192.0.2.22", "ansible_user": "owner", "ansible_become_password": password}
     assert password not in home.run("site", "-vvv").output
@@ -301,6 +305,6 @@ def test_one_server_goes_on_when_the_majority_is_lost(home):
     assert "it takes 2 of 3 servers, and 1 answer" in home.run("reboot", well=False).output
     home.run("restore", restore_from="mini2", restore_without=["mini1", "mini3"], confirm="home")
     for name in ("mini1", "mini3"):
-        del home.group("rke2_server")[name]
+        del home.group("server")[name]
     home.run("site")
     assert home.ready() == ["mini2"]

@@ -342,7 +342,7 @@ def test_a_job_that_was_cancelled_is_gone_on_with_at_once(lab, installed, tmp_pa
 
     end_job(small, job("cancelled"), "Make a token for this join", signal.SIGTERM)
     assert said("cancelled", "status") == "canceled"
-    end_job(small, [*CONTAINER, *job("lost")], "PLAY [Install RKE2]", signal.SIGKILL)
+    end_job(small, [*CONTAINER, *job("lost")], "PLAY [Install Kubernetes]", signal.SIGKILL)
     with pytest.raises(LabError):
         small.inside(*job("refused"), timeout=300)
     (nonce,) = set(re.findall(r"-e slipway_break_lock=(\w+)", said("refused", "stdout")))

@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.long]
 
 ADDRESS = "192.0.2.90"
 NODES = ("home-server1", "home-agent1")
-BUSYBOX = "docker.io-rancher-mirrored-library-busybox-1.37.0.tar"
+BUSYBOX = "docker.io-rancher-mirrored-library-busybox-1.37.0.amd64.tar"
 # Where the registries of kured's image and of busybox are in the lab.
 REGISTRIES = "".join(
     f'[[registry]]\nprefix = "{name}"\nlocation = "192.0.2.1:8080"\ninsecure = true\n'
@@ -26,9 +26,10 @@ REGISTRIES = "".join(
 )
 
 
-@pytest.fixture
-def lab():
+@pytest.fixture(params=["rke2", "k3s"])
+def lab(request):
     found = Lab(example="examples/small")
+    found.distribution = request.param
     found.work = TOP / "build" / "test" / "mirror"
     found.work.mkdir(parents=True, exist_ok=True)
     found.kubeconfig = found.work / "home.kubeconfig"
@@ -41,13 +42,11 @@ def lab():
 
 
 def test_a_cluster_from_a_mirror_alone(lab):
-    home = json.loads((lab.folder / "vars.yml").read_text())["slipway_rke2"]["channel_url"].partition("/v1-release")[0]
+    name = lab.distribution
+    urls = {key: lab.variables()[f"slipway_{name}"][key] for key in ("artifact_url", "channel_url")}
+    home, architectures = urls["artifact_url"].partition(f"/{name}/")[0], {"rke2": ["amd64"], "k3s": ["arm64", "amd64"]}
     given = {
-        "slipway_rke2": {
-            "channel": "stable",
-            "artifact_url": f"{home}/rke2/releases/download",
-            "channel_url": f"{home}/v1-release/channels",
-        },
+        f"slipway_{name}": {"channel": "stable", "architectures": architectures[name], **urls},
         "slipway_kured": {"chart_url": f"{home}{upstream.CHART}"},
         "slipway_images": IMAGES,
     }
@@ -76,10 +75,18 @@ def test_a_cluster_from_a_mirror_alone(lab):
     run("site", slipway_mirror=f"http://{ADDRESS}:8080")
     assert [node["ready"] for node in lab.nodes()] == [True, True]
     for node in NODES:
-        images = lab.on(node, "sudo ls /var/lib/rancher/rke2/agent/images").split()
-        assert images == [BUSYBOX, "kured-6.1.0.images.tar", "rke2-images.linux-amd64.tar.zst"]
+        images = lab.on(node, f"sudo ls /var/lib/rancher/{name}/agent/images").split()
+        own = {"rke2": "rke2-images.linux-amd64.tar.zst", "k3s": "k3s-airgap-images-amd64.tar.zst"}
+        assert set(images) == {BUSYBOX, "kured-6.1.0.amd64.tar", own[name]}
     # The stand-in has its images from elsewhere, so containerd itself says what it makes of the mirror's archive.
     ctr = f"sudo /opt/rke2-images/{OLD}/bin/ctr --address /run/k3s/containerd/containerd.sock --namespace test images"
-    lab.on(NODES[0], f"{ctr} import --local /var/lib/rancher/rke2/agent/images/{BUSYBOX}")
+    lab.on(NODES[0], f"{ctr} import --local /var/lib/rancher/{name}/agent/images/{BUSYBOX}")
     assert lab.on(NODES[0], f"{ctr} list --quiet").split() == ["docker.io/rancher/mirrored-library-busybox:1.37.0"]
     assert run("site", slipway_mirror=f"http://{ADDRESS}:8080").changed == 0
+    # The other verbs need nothing else either.
+    mirror = {"slipway_mirror": f"http://{ADDRESS}:8080"}
+    run("add_host", slipway_class="agent", **mirror)
+    run("join_host", slipway_target_hosts="home-agent2", **mirror)
+    run("patch", slipway_limit=f"{name}_agent", **mirror)
+    assert run("plan", **mirror).changed == 0
+    assert [node["ready"] for node in lab.nodes()] == [True] * 3

@@ -147,7 +147,7 @@ class Cluster:
         text = self.run(
             via,
             f"cd {tls} && curl -sS --cacert server-ca.crt --cert client.crt --key client.key"
-            " https://127.0.0.1:2379/v3/cluster/member/list -d '{}'",
+            " https://127.0.0.1:2382/v3/cluster/member/list -d '{}'",
         )
         return sorted(m.get("name", "").rpartition("-")[0] for m in json.loads(text)["members"])
 

@@ -7,6 +7,7 @@
 /v1-release/channels/NAME                  302 to /rke2/releases/tag/VERSION
 /rke2/releases/tag/VERSION                 a page, so that the redirect can be followed
 /rke2/releases/download/VERSION/FILE       the artifacts, VERSION with %2B or +
+/k3s/v1-release/..., /k3s/releases/...     the same of k3s
 /charts/index.yaml, /kubereboot/...        kured's repository of charts and the chart, as its project publishes them
 /v2/kubereboot/kured/...                   its container image, as a registry has it
 /v2/..., other paths                       images and manifests of tests/lab/kubernetes/extras.py, once they are built
@@ -44,7 +45,7 @@ class Mirror:
     def __init__(self, listen: Sequence[tuple[str, int]], knobs: Knobs | None = None, log: Any = None) -> None:
         self.knobs = knobs or Knobs()
         self.log = log
-        self.releases = {version: pack.artifacts(version) for version in pack.RELEASES}
+        self.releases = {version: pack.artifacts(version) for version in (*pack.RELEASES, *pack.K3S_RELEASES)}
         self.servers = [self.server(address) for address in listen]
         self.threads: list[threading.Thread] = []
 
@@ -81,9 +82,13 @@ class Mirror:
             if version:
                 # "+" is literal here; only download paths are escaped.
                 return 302, {"Location": f"{base}/rke2/releases/tag/{version}"}, b""
-        if (match := re.fullmatch(r"/rke2/releases/tag/([^/]+)", path)) and match[1] in self.releases:
+        if match := re.fullmatch(r"/k3s/v1-release/channels/([^/]+)", path):
+            version = pack.CHANNELS.get(match[1], "").replace("+rke2r", "+k3s")
+            if version:
+                return 302, {"Location": f"{base}/k3s/releases/tag/{version}"}, b""
+        if (match := re.fullmatch(r"/(?:rke2|k3s)/releases/tag/([^/]+)", path)) and match[1] in self.releases:
             return 200, {"Content-Type": "text/html"}, f"<title>Release {match[1]}</title>\n".encode()
-        if match := re.fullmatch(r"/rke2/releases/download/([^/]+)/([^/]+)", path):
+        if match := re.fullmatch(r"/(?:rke2|k3s)/releases/download/([^/]+)/([^/]+)", path):
             data = self.releases.get(match[1], {}).get(match[2])
             if data is not None:
                 if self.knobs.corrupt and re.search(self.knobs.corrupt, match[2]):

@@ -20,6 +20,7 @@ from tests.lab.kubernetes import store
 HERE = Path(__file__).resolve().parent
 # The older one first.
 RELEASES = store.releases()
+K3S_RELEASES = tuple(release.replace("+rke2r", "+k3s") for release in RELEASES)
 CHANNELS = {
     "stable": RELEASES[-1],
     "latest": RELEASES[-1],
@@ -81,11 +82,22 @@ def bundle(version: str) -> bytes:
     return gzip.compress(raw.getvalue(), mtime=0)
 
 
+def _with_checksums(files: dict[str, bytes], architecture: str = "amd64") -> dict[str, bytes]:
+    sums = "".join(f"{hashlib.sha256(data).hexdigest()}  {name}\n" for name, data in sorted(files.items()))
+    return {**files, CHECKSUMS.replace("amd64", architecture): sums.encode()}
+
+
 def artifacts(version: str) -> dict[str, bytes]:
     tag = version.replace("+", "-")
     images = f"docker.io/rancher/rke2-runtime:{tag}\ndocker.io/rancher/hardened-kubernetes:{tag}\n".encode()
     # Nothing runs from it: containers' images come from the store.
     archive = subprocess.run(["zstd", "-qc"], input=images, stdout=subprocess.PIPE, check=True, timeout=60).stdout
+    if version in K3S_RELEASES:  # a program without units or scripts; in Python, so it serves both architectures
+        found: dict[str, bytes] = {}
+        for architecture, name in {"amd64": "k3s", "arm64": "k3s-arm64"}.items():
+            own = {name: program(version), f"k3s-airgap-images-{architecture}.tar.zst": archive}
+            found |= _with_checksums(own, architecture)
+        return found
     files = {
         BUNDLE: bundle(version),
         "rke2.linux-amd64": program(version),
@@ -94,8 +106,7 @@ def artifacts(version: str) -> dict[str, bytes]:
         NGINX: archive,
         STAND_IN: b"This is no RKE2: see tests/lab/rke2/README.md\n",
     }
-    sums = "".join(f"{hashlib.sha256(data).hexdigest()}  {name}\n" for name, data in sorted(files.items()))
-    return {**files, CHECKSUMS: sums.encode()}
+    return _with_checksums(files)
 
 
 def main() -> None:

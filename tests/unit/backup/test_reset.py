@@ -9,11 +9,15 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.slipway.cluster.plugins.module_utils._common.distribution import RKE2
 from ansible_collections.slipway.cluster.plugins.module_utils._node import backup, host, reset
 from ansible_collections.slipway.cluster.plugins.module_utils._node.kubectl import KubeError
 from ansible_collections.slipway.cluster.plugins.modules import rke2_cluster_reset
 
-MACHINE = {"complete": True, "config": {"exists": True}, "version": "v1.35.7+rke2r1", "etcd_data": True}
+MACHINE = {
+    "distribution": "rke2", "data_dir": "/var/lib/rancher/rke2", "complete": True, "version": "v1.35.7+rke2r1",
+    "config": {"exists": True, "in_unit": False}, "etcd_data": True,
+}  # fmt: skip
 MANIFEST = {"version": "v1.35.2+rke2r1", "settings": {"cluster-cidr": "10.42.0.0/16"}}
 
 
@@ -52,6 +56,8 @@ def test_everything_in_the_way_is_told_at_once(config):
 
 def test_without_a_backup_there_must_be_data(config):
     assert "no data of etcd" in reset.refusals({**MACHINE, "etcd_data": False}, config, None)[0]
+    assert "can't go to k3s" in reset.refusals({**MACHINE, "distribution": "k3s"}, config, MANIFEST)[0]
+    assert "its unit has settings" in reset.refusals({**MACHINE, "config": {"in_unit": True}}, config, None)[0]
     assert "run site first" in reset.refusals({**MACHINE, "complete": False}, config, MANIFEST)[0]
 
 
@@ -115,11 +121,11 @@ def test_a_compressed_snapshot_is_unpacked_first(tmp_path):
 
 
 def test_the_closing_words_are_heard_with_a_log_file_too(tmp_path):
-    words = reset.command("rke2", tmp_path / "x", 60, {"log": "/var/log/rke2.log", "etcd-s3": "true"})
+    words = reset.command("rke2", tmp_path / "x", 60, {"log": "/var/log/rke2.log", "etcd-s3": "true"}, RKE2)
     assert words[words.index("--cluster-reset") + 1 :] == [
         "--alsologtostderr", f"--cluster-reset-restore-path={tmp_path}/x", "--etcd-s3=false"
     ]  # fmt: skip
-    assert reset.command("rke2", None, 60, {})[-2:] == ["server", "--cluster-reset"]
+    assert reset.command("rke2", None, 60, {}, RKE2)[-2:] == ["server", "--cluster-reset"]
 
 
 def test_a_snapshot_is_tried_again_while_rke2_takes_its_own_or_is_slow(tmp_path, monkeypatch):
@@ -161,7 +167,7 @@ def test_a_snapshot_before_a_change_needs_only_the_servers_disk(tmp_path, monkey
     rke2.write_text(BROKEN.replace("DECLARED", str(folder)))
     rke2.chmod(0o755)
     (tmp_path / "config.yaml").write_text(f"etcd-s3: true\netcd-snapshot-dir: {folder}\n")
-    monkeypatch.setattr(host, "CONFIG_DIR", tmp_path)
+    monkeypatch.setattr(backup, "find_config_dir", lambda: tmp_path)
     monkeypatch.setattr(backup, "PAUSE", 0)
 
     def run(command):

@@ -108,7 +108,7 @@ def look(version: str, running: bool = True) -> dict[str, Any]:
     """What rke2_install_info tells of a server."""
     unit = {"enabled": True, "running": running, "active": "active" if running else "inactive"}
     host = {"version": version, "complete": True, "config": {"exists": True}, "services": {"rke2-server": unit}}
-    return {"host": {**host, "arch": "amd64", "prefix": "/usr/local", "etcd_data": True}}
+    return {"host": {**host, "distribution": "rke2", "arch": "amd64", "prefix": "/usr/local", "etcd_data": True}}
 
 
 @pytest.mark.parametrize(

@@ -144,6 +144,7 @@ def test_variables_in_examples_are_accepted(name):
         assert set(example) - {"ansible_host"} <= OPTIONS
         wanted = {key: value for key, value in example.items() if key in VARIABLES}
         # "..." stands for what a reader fills in.
+        wanted = {"slipway_rke2": None, **wanted} if "slipway_k3s" in wanted else wanted
         assert [error for error in spec_errors({**EXAMPLE, **wanted}) if "..." not in str(error)] == []
 
 

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import ast
+import functools
 import socket
 import ssl
 import subprocess
@@ -144,9 +145,9 @@ def serve(certificate: Path) -> Iterator[object]:
     ("api", "member"), [((401, b""), True), ((200, b"ok"), True), ((500, b""), False), (None, False)]
 )
 def test_only_an_api_that_answers_makes_a_member(serve, monkeypatch, api, member: bool) -> None:
-    monkeypatch.setattr(host, "SUPERVISOR_PORT", serve({"/ping": (200, b"pong")}))
+    port = serve({"/ping": (200, b"pong")})
     monkeypatch.setattr(host, "API_PORT", serve({"/readyz": api}) if api else free_port())
-    assert host.probe("127.0.0.1", 2) == {"listens": True, "ping": True, "api": member}
+    assert host.probe("127.0.0.1", 2, port) == {"listens": True, "ping": True, "api": member}
 
 
 def free_port() -> int:
@@ -156,8 +157,7 @@ def free_port() -> int:
 
 
 def test_silence(monkeypatch) -> None:
-    monkeypatch.setattr(host, "SUPERVISOR_PORT", free_port())
-    assert host.probe("127.0.0.1", 2) == {"listens": False, "ping": False, "api": False}
+    assert host.probe("127.0.0.1", 2, free_port()) == {"listens": False, "ping": False, "api": False}
 
 
 def test_a_listener_without_a_tongue_is_seen_but_no_ping(monkeypatch) -> None:
@@ -165,9 +165,9 @@ def test_a_listener_without_a_tongue_is_seen_but_no_ping(monkeypatch) -> None:
     with socket.socket() as mute:
         mute.bind(("127.0.0.1", 0))
         mute.listen()
-        monkeypatch.setattr(host, "SUPERVISOR_PORT", mute.getsockname()[1])
+        ask = functools.partial(host.probe, port=mute.getsockname()[1])
         targets = [{"name": str(i), "address": "127.0.0.1"} for i in range(8)]
-        answers = host.probe_all(targets, 0.4)
+        answers = host.probe_all(targets, 0.4, ask)
     assert [a["name"] for a in answers] == [t["name"] for t in targets]
     assert all(a["listens"] and not a["ping"] and not a["api"] for a in answers)
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.cluster.plugins.module_utils._node import etcd, member, nodes
+from ansible_collections.slipway.cluster.plugins.module_utils._node import etcd, member
 from k8s_fakes import Cluster, node, script
 
 QUICK = {"wait_timeout": 0, "wait_sleep": 0.01}
@@ -38,9 +38,9 @@ def test_info(cluster: Cluster) -> None:
 
 def test_info_on_a_machine_that_is_no_server(cluster: Cluster) -> None:
     cluster.kubeconfig.unlink()
-    assert "is no RKE2 server" in cluster.run("rke2_member_info")["msg"]
+    assert "is no server" in cluster.run("rke2_member_info")["msg"]
     result = cluster.run("rke2_member_info", required=False)
-    assert result["available"] is False and "is no RKE2 server" in result["reason"] and result["nodes"] == []
+    assert result["available"] is False and "is no server" in result["reason"] and result["nodes"] == []
 
 
 def test_info_when_the_api_is_not_ready(cluster: Cluster) -> None:
@@ -237,7 +237,7 @@ def test_a_living_namesake_is_not_deleted(cluster: Cluster) -> None:
 def test_a_node_that_does_not_go_is_reported(cluster: Cluster) -> None:
     cluster.state(nodes=[node("a1", undying=True)])
     result = cluster.run("rke2_member", node="a1", state="absent", **QUICK)
-    assert result["failed"] and "service still running" in result["msg"]
+    assert result["failed"] and "RKE2 still running" in result["msg"]
 
 
 def test_a_server_leaves_etcd_before_its_node_goes(cluster: Cluster) -> None:
@@ -262,7 +262,7 @@ def test_a_server_stays_when_the_quorum_would_not(cluster: Cluster) -> None:
 def test_a_removal_that_etcd_does_not_confirm_leaves_the_node(cluster: Cluster) -> None:
     cluster.state(nodes=three(), etcd_ignores=True)
     result = cluster.run("rke2_member", node="s2", state="absent", **QUICK)
-    assert result["failed"] and "did not confirm" in result["msg"]
+    assert result["failed"] and "nobody has confirmed" in result["msg"]
     assert "s2" in cluster.read()["nodes"]
 
 
@@ -280,7 +280,7 @@ class FakeEtcd:
 
 
 def with_member(item: dict, member_name: str) -> dict:
-    item["metadata"]["annotations"] = {nodes.ETCD_NAME_ANNOTATION: member_name}
+    item["metadata"]["annotations"] = {"etcd.rke2.cattle.io/node-name": member_name}
     return item
 
 
@@ -329,7 +329,7 @@ def test_who_may_leave(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> Non
     cluster.state(nodes=[*servers, node("a1")])
     both = cluster.run("rke2_member_info", leaving=["s1", "s2"])["removal"]
     assert both["allowed"] and both["order"] == ["s2", "s1"]
-    servers[1]["metadata"]["annotations"][nodes.REMOVED_ANNOTATION] = "s2-0000000a"
+    servers[1]["metadata"]["annotations"]["etcd.rke2.cattle.io/removed-node-name"] = "s2-0000000a"
     del FakeEtcd.members_left[1]
     cluster.state(nodes=servers)
     removal = cluster.run("rke2_member_info", leaving=["s1", "s2"])["removal"]

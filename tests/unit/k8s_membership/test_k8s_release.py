@@ -104,7 +104,7 @@ def test_found(ask, mirror: str, wish: dict, version: str) -> None:
 )
 def test_refused_with_a_way_out(ask, wish: dict, words: list[str]) -> None:
     result = ask(**wish)
-    assert result["failed"] and result["msg"].startswith("Unable to find the RKE2 release: ")
+    assert result["failed"] and result["msg"].startswith("Unable to find the release: ")
     assert all(word in result["msg"] for word in words), result["msg"]
 
 
@@ -112,10 +112,10 @@ def test_files_that_a_mirror_lacks(ask, mirror: str) -> None:
     """Archives of container images: told before any machine asks for them."""
     wish = {"version": "v1.35.7+rke2r1"}
     assert not ask(**wish, files=[f"{mirror}/elsewhere"]).get("failed")
-    result = ask(**wish, files=[f"{mirror}/elsewhere", f"{mirror}/kured-6.1.0.images.tar"])
-    assert result["failed"] and f"the mirror lacks {mirror}/kured-6.1.0.images.tar (404): run mirror" in result["msg"]
+    result = ask(**wish, files=[f"{mirror}/elsewhere", f"{mirror}/kured-6.1.0.amd64.tar"])
+    assert result["failed"] and f"the mirror lacks {mirror}/kured-6.1.0.amd64.tar (404): run mirror" in result["msg"]
     (found,) = facts.facts_errors(normalise({"slipway_mirror": mirror}), {}, result, [])
-    assert found["path"] == "slipway_mirror" and "kured-6.1.0.images.tar" in found["problem"]
+    assert found["path"] == "slipway_mirror" and "kured-6.1.0.amd64.tar" in found["problem"]
 
 
 def test_unreachable(cluster) -> None:

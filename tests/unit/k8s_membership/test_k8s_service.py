@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.slipway.cluster.plugins.module_utils._common.distribution import RKE2
 from ansible_collections.slipway.cluster.plugins.module_utils._node import (
     bootstrap,
     configuration,
@@ -32,6 +33,7 @@ VALUES = st.recursive(
     max_leaves=8,
 )
 ETC = "/etc/rancher/rke2"
+CONFIG, REGISTRATION = f"{ETC}/config.yaml", f"{ETC}/config.yaml.d/50-slipway.yaml"
 SERVERS = [{"name": f"s{number}", "address": f"192.0.2.2{number}"} for number in (1, 2)]
 
 
@@ -55,7 +57,7 @@ def test_what_a_node_registers_with() -> None:
         "server": "https://192.0.2.10:9345",
     }
     assert configuration.registration({}, {}, [], "") == {}
-    assert configuration.register_url("2001:db8::10") == "https://[2001:db8::10]:9345"
+    assert configuration.register_url("2001:db8::10", RKE2) == "https://[2001:db8::10]:9345"
 
 
 class Machine:
@@ -70,13 +72,18 @@ class Machine:
         self.commands.append(" ".join(command))
         return 0, "", ""
 
-    def look(self, _run: object, _data_dir: str) -> dict[str, Any]:
-        beside = [self.root / str(path).lstrip("/") for path in host.BESIDE]
-        config = host.configuration(self.root / configuration.CONFIG.lstrip("/"), beside)
+    def look(self, _run: object, _data_dir: str, _otherwise: object) -> dict[str, Any]:
+        beside = [self.root / str(path).lstrip("/") for path in host.list_beside(RKE2)]
+        config = host.configuration(self.root / CONFIG.lstrip("/"), beside)
         config["beside"] = [f"/{Path(path).relative_to(self.root)}" for path in config["beside"]]
         texts = host.config_texts(self.root / ETC.lstrip("/"))
-        services = dict.fromkeys(host.SERVICES, self.unit)
-        return {**self.state, "services": services, "config": {**config, "server": host.configured_server(texts)}}
+        services = dict.fromkeys(RKE2.units.values(), self.unit)
+        return {
+            **self.state,
+            "distribution": "rke2",
+            "services": services,
+            "config": {**config, "in_unit": False, "server": host.configured_server(texts)},
+        }
 
     def keep(self, kind: str, check: bool = False, **options: Any) -> dict[str, Any]:
         given = service.read(kind, {"node_name": "s1", "servers": SERVERS, **options})
@@ -96,7 +103,7 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
     found = Machine(tmp_path)
     silent = {"listens": False, "ping": False, "api": False}
 
-    def probe_all(targets: list) -> list:
+    def probe_all(targets: list, **_how: object) -> list:
         return [{**each, **(dict.fromkeys(silent, each["name"] in found.answers))} for each in targets]
 
     monkeypatch.setattr(host, "probe_all", probe_all)
@@ -123,7 +130,7 @@ def test_a_new_cluster_and_again(machine: Machine) -> None:
     assert machine.restarts()[-1] == "systemctl --no-block start rke2-server"
     tokens = [machine.read(f"{ETC}/{kind}-token") for kind in ("server", "agent")]
     assert len(set(tokens)) == 2 and all(len(token) == 64 for token in tokens)
-    assert "server: https://192.0.2.10:9345" in machine.read(configuration.REGISTRATION)
+    assert "server: https://192.0.2.10:9345" in machine.read(REGISTRATION)
     stopped(machine)
     machine.unit = Machine(machine.root).unit
     again = machine.keep("server", **options)
@@ -138,7 +145,7 @@ def test_a_joiner_gets_the_tokens_of_the_cluster(machine: Machine) -> None:
     assert machine.keep("server")["via"] == "s2"
     machine.keep("server", cluster={"first_voter": SERVERS[1]}, tokens=rows)
     assert [machine.read(f"{ETC}/{kind}-token") for kind in ("server", "agent")] == ["server", "agent"]
-    assert "server: https://192.0.2.22:9345" in machine.read(configuration.REGISTRATION)
+    assert "server: https://192.0.2.22:9345" in machine.read(REGISTRATION)
 
 
 def test_files_that_are_no_longer_declared_are_removed(machine: Machine) -> None:
@@ -162,10 +169,10 @@ def test_a_running_server_keeps_its_configuration_until_it_may_restart(machine: 
     found = machine.keep("server", **other)
     assert found["config_differs"] and not found["changed"] and not machine.commands
     assert machine.keep("server", check=True, restart_on_change=True, **other)["changed"]
-    assert "debug" not in machine.read(configuration.CONFIG)
+    assert "debug" not in machine.read(CONFIG)
     assert not machine.keep("server", restart_on_change=True, **other)["config_differs"]
     assert machine.restarts() == ["systemctl --no-block restart rke2-server"]
-    assert machine.read("/srv/x") == "a" and "debug: true" in machine.read(configuration.CONFIG)
+    assert machine.read("/srv/x") == "a" and "debug: true" in machine.read(CONFIG)
     machine.keep("server", restart_on_change=True, **other)
     assert not machine.restarts()
     # A run that was killed after it had written the files, and before the restart.
@@ -186,14 +193,14 @@ def test_new_names_leave_the_rest_of_the_configuration_as_it_is(machine: Machine
     """Else the next run would see a difference, and ask for an upgrade."""
     files = {"/srv/x": "a"}
     machine.keep("server", config={"cni": cni}, files=files, tls_sans=["old.example.com"], restart_on_change=True)
-    old = machine.read(configuration.CONFIG)
+    old = machine.read(CONFIG)
     new = {"config": {"cni": "canal"}, "files": files, "tls_sans": ["api.example.com"], "endpoint": "192.0.2.10"}
     for check in (True, False):
         found = machine.keep("server", check=check, names_only=True, **new)
         assert found["changed"] and found["config_differs"] is (cni != "canal")
     assert machine.restarts() == ["systemctl --no-block restart rke2-server"]
     names = '- api.example.com\n- "192.0.2.10"\n'
-    assert machine.read(configuration.CONFIG) == old.replace("- old.example.com\n", names)
+    assert machine.read(CONFIG) == old.replace("- old.example.com\n", names)
     assert not machine.keep("server", names_only=True, **new)["changed"]
 
 
@@ -250,4 +257,4 @@ def test_an_agent_whose_node_is_gone_gets_in_again(machine: Machine) -> None:
         "systemctl stop rke2-agent", f"rm --force {kubelet}", "systemctl --no-block restart rke2-agent",
     ]  # fmt: skip
     assert machine.read(f"{ETC}/agent-token") == "new"
-    assert "server: https://192.0.2.21:9345" in machine.read(configuration.REGISTRATION)
+    assert "server: https://192.0.2.21:9345" in machine.read(REGISTRATION)

@@ -126,15 +126,15 @@ def test_the_mirror_has_whatever_a_cluster_asks_it_for(rke2):
     content = mirror_content(public(given, upstream=True), VERSION)
     has = {unquote(urlsplit(url).path) for each in content["files"] for url in each.values() if "://" in url}
     has |= {unquote(urlsplit(url).path) for url in content["texts"]}
-    has |= {unquote(urlsplit(url).path).replace(".tgz", ".images.tar") for url in content["charts"]}
+    has |= {unquote(urlsplit(url).path).replace(".tgz", ".amd64.tar") for url in content["charts"]}
     has |= {f"/{each['archive']}" for each in content["images"]}
 
     spec = public(given)
     asked = [each["url"] for each in node_images(spec, VERSION)]
-    asked.append(f"{spec['rke2']['artifact_url']}/{VERSION}/rke2.linux-amd64.tar.gz")
+    asked.append(f"{spec['kubernetes']['artifact_url']}/{VERSION}/rke2.linux-amd64.tar.gz")
     asked.append(spec["kured"]["chart_url"])
     if "channel" in rke2:
-        asked.append(f"{spec['rke2']['channel_url']}/stable")
+        asked.append(f"{spec['kubernetes']['channel_url']}/stable")
     plan = [{"image": name, "node": "pve1", "exists": False} for name in ("own", "debian12")]
     asked += [each["url"] for each in image_downloads(plan, spec) if "url" in each]
     assert len(asked) >= 5

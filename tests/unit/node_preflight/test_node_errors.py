@@ -22,6 +22,7 @@ NAMES = [machine["name"] for machine in MACHINES]
 WELL = {
     "machine_id": "", "container": False, "clock": [-0.2, 0.3], "name_servers": True, "cgroup": 2, "firewalld": False,
     "selinux": "disabled", "selinux_policy": False, "write_ms": 1.5,
+    "machine": "x86_64", "memory": 3900, "memory_cgroup": True,
 }  # fmt: skip
 
 

@@ -9,6 +9,7 @@ from pathlib import Path
 import jinja2
 import pytest
 import yaml
+from ansible_collections.slipway.cluster.plugins.module_utils._common.distribution import RKE2
 
 TASKS = Path(__file__).resolve().parents[3] / "roles/rke2_common/tasks"
 VOLUME = "/var/lib/kubelet/pods/1/volumes/nfs/my data"
@@ -35,7 +36,7 @@ def machine(tmp_path):
         environment = jinja2.Environment(autoescape=False)
         environment.filters["dirname"] = lambda path: str(Path(path).parent)
         text = environment.from_string(cmd["cmd"]).render(
-            __rke2_common_look={"host": host}, rke2_common_folder=str(tmp_path)
+            __rke2_common_look={"host": host, "distribution": RKE2._asdict()}
         )
         lines = [
             "set -e", f"PATH={tmp_path}:$PATH", "mount -t tmpfs none /var/lib", f"mkdir -p '{VOLUME}' {tmp_path}/data",
@@ -69,4 +70,4 @@ def test_what_stays_mounted_is_told(machine, tmp_path):
 def test_a_data_directory_that_is_a_mount_of_its_own_may_stay(machine, tmp_path, text, code):
     """The uninstaller can't remove it, ends with an error and is gone itself."""
     script(tmp_path / "rke2-uninstall.sh", text)
-    assert machine("true", "Stop RKE2 and remove it from the machine")[0] == code
+    assert machine("true", "Remove Kubernetes from the machine")[0] == code

@@ -33,7 +33,7 @@ CASES: dict[str, tuple[list[tuple[dict[str, Any], str, str]], list[dict[str, Any
     "kube-proxy": (
         [
             (config(disable_kube_proxy=True), f"{PATH}.disable-kube-proxy", "canal can't"),
-            (config(disable_kube_proxy=True, cni="flannel"), f"{PATH}.disable-kube-proxy", "cni: cilium or calico"),
+            (config(disable_kube_proxy=True, cni="flannel"), f"{PATH}.disable-kube-proxy", "such as cilium"),
             (config(disable_kube_proxy=True, cni="calico"), f"{PATH}.disable-kube-proxy", "linuxDataplane: BPF"),
             (config(disable_kube_proxy=True, cni="cilium"), f"{PATH}.disable-kube-proxy", "k8sServicePort: 6443"),
             (

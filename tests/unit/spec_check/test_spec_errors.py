@@ -246,7 +246,7 @@ CASES = [
     case("slipway_upgrade_to", "slipway_rke2.version names v1.35.7+rke2r1", "change it there", upgrade_to="v1.36.2+rke2r1"),
     case("slipway_upgrade_to", "is older than 1.24", "still maintained", rke2={}, upgrade_to="v1.19.5+rke2r1"),
     case("slipway_rke2.version", "'1.35' is not an RKE2 version", "v1.35.7+rke2r1", rke2__version=1.35),
-    case("slipway_rke2.version", "'v1.35.7' is not an RKE2 version", "with its RKE2 revision", rke2__version="v1.35.7"),
+    case("slipway_rke2.version", "'v1.35.7' is not an RKE2 version", "with its revision", rke2__version="v1.35.7"),
     case("slipway_rke2.version", "is a release candidate", "released version", rke2__version="v1.35.8-rc1+rke2r1"),
     case("slipway_rke2.version", "is older than 1.24", "still maintained", rke2__version="v1.19.5+rke2r1"),
     case("slipway_rke2.channel", "is not an RKE2 channel", 'in quotes, such as "v1.35"', rke2={"channel": 1.35}),
@@ -256,9 +256,9 @@ CASES = [
     case("slipway_packages.rpm[0].url", "it is missing", "such as http://mirror", packages={"rpm": [{}]}),
     case("slipway_rke2.artifact_url", "carries a user", "shown in logs", rke2__artifact_url="https://u:p@mirror.example.com/x"),
     case("slipway_rke2.config.cnni", "no such key", "did you mean cni?", rke2__config={"cnni": "canal"}),
-    case("slipway_rke2.agent_config.cni", "only an RKE2 server knows this key", "slipway_rke2.server_config", rke2__agent_config={"cni": "canal"}),
-    case("slipway_classes.agent.rke2_config.etcd-s3", "only an RKE2 server", "server_config", classes__agent__rke2_config={"etcd-s3": True}),
-    case("slipway_hosts.prod-agent1.rke2_config.tls-san", "only an RKE2 server", "server_config", hosts={"prod-agent1": {"rke2_config": {"tls-san": []}}}),
+    case("slipway_rke2.agent_config.cni", "only a server knows this key", "slipway_rke2.server_config", rke2__agent_config={"cni": "canal"}),
+    case("slipway_classes.agent.rke2_config.etcd-s3", "only a server", "server_config", classes__agent__rke2_config={"etcd-s3": True}),
+    case("slipway_hosts.prod-agent1.rke2_config.tls-san", "only a server", "server_config", hosts={"prod-agent1": {"rke2_config": {"tls-san": []}}}),
     case("slipway_hosts.prod-server1.rke2_config.cluster-cidr", "must be equal on all servers",
          "slipway_rke2.server_config", hosts={"prod-server1": {"rke2_config": {"cluster-cidr": "198.51.100.0/24"}}}),
     case("slipway_classes.server.rke2_config.disable-kube-proxy", "must be equal on all servers", "server_config",
@@ -533,5 +533,5 @@ def test_normal_form_is_stable():
     once = normalise(SPEC)
     assert normalise(once) == once
     assert once["ssh"]["host_key_source"] == "agent"
-    assert once["rke2"]["artifact_url"].startswith("https://github.com/")
+    assert once["kubernetes"]["artifact_url"].startswith("https://github.com/")
     assert normalise({"slipway_replace": "false"})["replace"] is False

@@ -36,7 +36,7 @@ def test_every_variable_has_its_line_and_its_keys_a_table():
     for name, field in VARIABLES.items():
         assert f"| `{name}` |" in SPEC_MD
         inner = field.values if field.type == "map" else field
-        if inner and inner.options:
+        if inner and inner.options and name != "slipway_k3s":  # it has the keys of slipway_rke2
             assert f"<!-- table: {name} -->" in SPEC_MD
 
 

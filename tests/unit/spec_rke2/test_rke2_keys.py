@@ -43,7 +43,7 @@ def test_what_must_match_and_what_is_secret():
 
 
 def test_managed_keys_exist_and_k3s_keys_do_not():
-    assert set(MANAGED) <= set(KEYS)
+    assert set(MANAGED) <= {*KEYS, *K3S_KEYS}
     assert not K3S_KEYS & set(KEYS)
     assert "cluster-init" in K3S_KEYS
 

@@ -13,10 +13,11 @@ from ..._proxmox.api.config import parse_props, truth
 from .declared import classes_and_hosts, count_machines
 from .images import image_of
 from .normal import Spec, normalise
-from .rke2_config import listed, release_of
+from .rke2_charts import has_other_way_out
+from .rke2_config import KEYS_OF, listed, release_of
 from .rke2_keys import LAST_MINOR
 from .rke2_ranges import gives_shares, room
-from .rke2_settings import settings
+from .rke2_settings import all_settings, settings
 
 # Of a system's resolver (resolv.conf), and so of pods'.
 MOST_NAME_SERVERS = 3
@@ -113,7 +114,7 @@ def _no_user(spec: Spec, plan: Sequence[Mapping[str, Any]]) -> Iterator[str]:
 def _no_controller(spec: Spec) -> Iterator[str]:
     """https://github.com/rancher/rke2/issues/7822"""
     server = settings(spec, "server")
-    if server.on("disable-cloud-controller") and not spec["rke2"]["manifests"]:
+    if server.on("disable-cloud-controller") and not spec["kubernetes"]["manifests"]:
         yield (
             f"{server.path('disable-cloud-controller')}: nodes take no pods until a cloud controller of your own has"
             " seen them: bring it by slipway_rke2.manifests, or leave this key out"
@@ -134,6 +135,9 @@ def spec_notes(spec: Mapping, version: str = "", wildcard: str = "") -> list[str
             " there for outside names, too, and get that address for www.example.org: take the record away and name"
             " what you need, or give pods name servers without a search domain by the RKE2 key resolv-conf"
         )
+    told = any("flannel-iface" in each for each in all_settings(normal))
+    if "flannel-iface" in KEYS_OF[normal["distribution"]] and has_other_way_out(normal) and not told:
+        notes.append("pods' packets take the card of the default route: name the nodes' own by the key flannel-iface")
     nodes = count_machines(normal, "server", "agent")
     for network, _share, places in room(settings(normal, "server")) if gives_shares(normal) else ():
         if nodes <= places < 2 * nodes:

@@ -8,7 +8,8 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ..._common.formats import minutes, parse_network
+from ..._common.distribution import DISTRIBUTIONS, distribution_of
+from ..._common.formats import minutes, parse_network, rke2_version
 from ..._common.values import Problem, SpecError, as_int, choose_from, natural_sort, nearest, plain, problem
 from ..verbs.members import MOST_SERVERS
 from .check_addons import gitops_errors, storage_errors
@@ -18,23 +19,23 @@ from .check_plan import machine_errors
 from .check_power import power_errors
 from .check_vm import nic_errors, vm_errors
 from .declared import class_of, classes_and_hosts, count_machines, in_inventory, network_of, split_name, trailing_number
-from .normal import Spec, normalise
+from .k3s_rules import K3S_RULES
+from .normal import Spec, distribution_in, normalise, reworded
 from .plan import is_metal, plan_machines
-from .rke2_config import KEYS, release_of, rke2_config_errors, tidied
+from .rke2_config import ALL_KEYS, release_of, rke2_config_errors, tidied
 from .rke2_keys import FIRST_MINOR
 from .rke2_rules import RKE2_RULES
 from .rke2_settings import settings
-from .schema import INVENTORY, VARIABLES
+from .schema import INVENTORY, VARIABLES, short
 from .services import service_errors
 from .shape import shape_errors
 from .vm_rules import VM_RULES
 from .windows import window_errors
 
 # Not must-match to RKE2, but the whole cluster is checked and supplied by them.
-ALIKE = ("cni", "embedded-registry", "ingress-controller")
-# Less than this and RKE2, or the system itself, doesn't come up.
-LEAST_MEMORY = {"server": 2048, "agent": 1024, "loadbalancer": 256}
-LEAST_DISK = {"server": 8, "agent": 8, "loadbalancer": 2}
+ALIKE = ("cni", "embedded-registry", "ingress-controller", "secrets-encryption")
+# MiB and GiB. With less, the system itself doesn't come up.
+LEAST_FOR_BALANCER = {"memory": 256, "disk": 2}
 
 
 def spec_errors(
@@ -60,6 +61,7 @@ def spec_errors(
         fix = f"say of which class the new machine is, such as -e slipway_class={example}"
         found.append(problem("slipway_class", "it is missing", fix))
     broken = {each["path"] for each in found}
+    rules = [rule for rule in (*RKE2_RULES, *K3S_RULES, *VM_RULES) if rule.only in ("", spec["distribution"])]
     meaning = itertools.chain(
         network_errors(spec),
         endpoint_errors(spec),
@@ -71,7 +73,7 @@ def spec_errors(
         _rke2(spec, rke2),
         _registries(spec),
         _manifests(spec),
-        *(rule.errors(spec, _wanted_version(spec, rke2)) for rule in (*RKE2_RULES, *VM_RULES)),
+        *(rule.errors(spec, _wanted_version(spec, rke2)) for rule in rules),
         _kured(spec),
         service_errors(spec),
         storage_errors(spec),
@@ -80,7 +82,8 @@ def spec_errors(
         _verbs(spec),
     )
     # What has the wrong shape was replaced by its default: a second complaint about that would mislead.
-    found.extend(each for each in meaning if not _within(each["path"], broken))
+    found.extend(each for each in reworded(meaning, spec) if not _within(each["path"], broken))
+    found.extend(_other_distribution(given, spec))
     if extra and not found:
         try:
             plan_machines(spec, existing, extra=extra)
@@ -91,6 +94,27 @@ def spec_errors(
     for each in found:
         unique.setdefault((each["path"], each["problem"]), each)
     return [{**each, "path": _as_written(each["path"], given)} for each in sorted(unique.values(), key=_by_variable)]
+
+
+def _other_distribution(given: Mapping[str, Any], spec: Spec) -> Iterator[Problem]:
+    """Settings and versions that are not of the chosen one, and would be without effect."""
+    chosen = spec["distribution"]
+    owners = {
+        f"slipway_{'hosts' if part == INVENTORY else short(part)}.{name}": each
+        for part in ("slipway_classes", "slipway_hosts", INVENTORY)
+        for name, each in (given[part].items() if isinstance(given.get(part), Mapping) else ())
+        if isinstance(each, Mapping)
+    }
+    for other in (name for name in DISTRIBUTIONS if name != chosen):
+        paths = [f"slipway_{other}"] if given.get(f"slipway_{other}") else []
+        for path in paths + [f"{path}.{other}_config" for path, each in owners.items() if each.get(f"{other}_config")]:
+            fix = f"write {chosen} for {other} in its name, or set slipway_distribution: {other}"
+            yield problem(path, f"slipway_distribution is {chosen}, so nobody reads this", fix)
+    versions = {f"slipway_{chosen}.version": spec["kubernetes"]["version"], "slipway_upgrade_to": spec["upgrade_to"]}
+    for path, version in versions.items():
+        if rke2_version(version) and distribution_of(version).name != chosen:
+            words = f"{version} is a version of {distribution_of(version).title}, and slipway_distribution is {chosen}"
+            yield problem(path, words, f"write one that ends in +{distribution_in(spec).revision}1 or the like")
 
 
 def _as_written(path: str, given: Mapping[str, Any]) -> str:
@@ -145,7 +169,7 @@ def _classes(spec: Spec) -> Iterator[Problem]:
 
 
 def _class(path: str, each: Mapping, spec: Spec) -> Iterator[Problem]:
-    yield from _sizes(path, each, each["role"])
+    yield from _sizes(path, each, each["role"], spec)
     count, offset, network = each["count"], each["ip_offset"], parse_network(network_of(spec, each)["cidr"])
     if count and not offset:
         fix = "set the place of the first one in the network, such as 41"
@@ -162,12 +186,15 @@ def _class(path: str, each: Mapping, spec: Spec) -> Iterator[Problem]:
             yield problem(f"{path}.{key}", "a load balancer is no node of the cluster", "remove it")
 
 
-def _sizes(path: str, each: Mapping, role: str | None) -> Iterator[Problem]:
-    for key, least, unit in (("memory", LEAST_MEMORY, "MiB"), ("disk", LEAST_DISK, "GiB")):
-        if role in least and each[key] is not None and 0 < each[key] < least[role]:
+def _sizes(path: str, each: Mapping, role: str | None, spec: Spec) -> Iterator[Problem]:
+    distribution = distribution_in(spec)
+    node = {"memory": distribution.least_memory.get(role or "", 0), "disk": distribution.least_disk}
+    least = LEAST_FOR_BALANCER if role == "loadbalancer" else node
+    for key, unit in (("memory", "MiB"), ("disk", "GiB")):
+        if role and each[key] is not None and 0 < each[key] < least[key]:
             hint = " (the number is in MiB, not in GiB)" if key == "memory" and each[key] < 128 else ""
             words = f"{each[key]} {unit} are too little for a {role}"
-            yield problem(f"{path}.{key}", words, f"give it at least {least[role]}{hint}")
+            yield problem(f"{path}.{key}", words, f"give it at least {least[key]}{hint}")
 
 
 def _overlaps(spec: Spec) -> Iterator[Problem]:
@@ -211,7 +238,7 @@ def _host(path: str, name: str, host: Mapping, class_name: str, spec: Spec) -> I
     elif pattern and not host["address"] and not each["ip_offset"]:
         fix = "set address, or the class's ip_offset"
         yield problem(f"{path}.address", f"class {class_name} has no ip_offset", fix)
-    yield from _sizes(path, host, each["role"])
+    yield from _sizes(path, host, each["role"], spec)
     boot = host["boot"] or each["boot"]
     if boot == "pxe" and is_metal(host) and not host["mac"]:
         fix = "set it, or remove power if the host shall be a VM on Proxmox VE"
@@ -241,12 +268,12 @@ def _class_hint(name: str, spec: Spec) -> str:
 
 def _wanted_version(spec: Spec, resolved: str) -> str:
     """The RKE2 version that is to come, or a channel that tells at least its minor; else "", as for stable."""
-    wanted = resolved or spec["rke2"]["version"] or spec["upgrade_to"] or spec["rke2"]["channel"] or ""
+    wanted = resolved or spec["kubernetes"]["version"] or spec["upgrade_to"] or spec["kubernetes"]["channel"] or ""
     return wanted if release_of(wanted) else ""
 
 
 def _rke2(spec: Spec, resolved: str) -> Iterator[Problem]:
-    rke2, path = spec["rke2"], "slipway_rke2"
+    rke2, path = spec["kubernetes"], "slipway_rke2"
     if rke2["version"] and rke2["channel"]:
         fix = "keep version to stay at one release, or channel to take its newest when the cluster is created"
         yield problem(f"{path}.channel", "version and channel are both set", fix)
@@ -260,11 +287,11 @@ def _rke2(spec: Spec, resolved: str) -> Iterator[Problem]:
             yield problem(where, words, "choose a version that is still maintained")
     version = _wanted_version(spec, resolved)
     for key, takers in {"config": "both", "server_config": "server", "agent_config": "agent"}.items():
-        yield from rke2_config_errors(rke2[key], takers, version, f"{path}.{key}")
+        yield from rke2_config_errors(rke2[key], takers, version, f"{path}.{key}", distribution_in(spec))
     for owner, each, its_class in classes_and_hosts(spec):
         where, role = f"{owner}.rke2_config", its_class.get("role")
         if role in ("server", "agent"):
-            yield from rke2_config_errors(each["rke2_config"], role, version, where)
+            yield from rke2_config_errors(each["rke2_config"], role, version, where, distribution_in(spec))
         elif role and each is not its_class and each["rke2_config"]:
             yield problem(where, "a load balancer is no node of the cluster", "remove it")
         if role == "server":
@@ -274,14 +301,14 @@ def _rke2(spec: Spec, resolved: str) -> Iterator[Problem]:
 def _must_match(config: Mapping | None, path: str, spec: Spec) -> Iterator[Problem]:
     shared = settings(spec, "server").config()
     for name, value in (config or {}).items():
-        equal = name in ALIKE or (name in KEYS and KEYS[name].must_match)
+        equal = name in ALIKE or (name in ALL_KEYS and ALL_KEYS[name].must_match)
         if equal and shared.get(name) != tidied({name: value})[name]:
             fix = "move it to slipway_rke2.server_config"
             yield problem(f"{path}.{name}", "this key must be equal on all servers", fix)
 
 
 def _registries(spec: Spec) -> Iterator[Problem]:
-    registries, path = spec["rke2"]["registries"], "slipway_rke2.registries"
+    registries, path = spec["kubernetes"]["registries"], "slipway_rke2.registries"
     if settings(spec, "server").on("embedded-registry") and not registries["mirrors"]:
         words = "the embedded registry shares images only of registries that are named here"
         fix = 'name them without end points, such as docker.io: {}; or all of them by "*": {}'
@@ -297,7 +324,7 @@ def _registries(spec: Spec) -> Iterator[Problem]:
 
 
 def _manifests(spec: Spec) -> Iterator[Problem]:
-    for name, objects in spec["rke2"]["manifests"].items():
+    for name, objects in spec["kubernetes"]["manifests"].items():
         documents = objects if isinstance(objects, list) else [objects]
         whole = all(isinstance(each, Mapping) and {"apiVersion", "kind"} <= set(each) for each in documents)
         if not ("kind:" in objects if isinstance(objects, str) else whole):

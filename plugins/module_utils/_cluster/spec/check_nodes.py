@@ -10,18 +10,21 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ..._common.distribution import RKE2
 from ..._common.formats import rke2_version
 from ..._common.values import Problem, as_bool, grouped, natural_sort, plain, problem
+from ..._node.host import ARCHITECTURES
+from ..._node.journal import MEMORY_CGROUP
+from . import k3s
 from .declared import wanted_role
-from .normal import Spec, normalise
+from .normal import Spec, distribution_in, normalise, reworded
 from .rke2_settings import pod_network, rke2_machine_config, settings
 
-# RKE2's requirements: API, registration, etcd's two ports, kubelet; and the embedded registry's.
-API_PORTS = (RKE2.api_port, RKE2.register_port)
-SERVER_PORTS = (2379, 2380, *API_PORTS, 10250)
+# Beside the distribution's own; the last is the embedded registry's.
+ETCD_PORTS = (2379, 2380)
 KUBELET_PORT = 10250
-REGISTRY_PORTS = (5001, RKE2.register_port)
+REGISTRY_PORT = 5001
+# Of its memory, a kernel and the graphics of a Raspberry Pi keep up to a fifth.
+USABLE_MEMORY = 0.8
 # Where pods' packets travel between nodes.
 OVERLAY_PORTS = {"canal": 8472, "cilium": 8472, "calico": 4789, "flannel": 4789}
 # Of many agents, each tries the way to this many others.
@@ -37,14 +40,21 @@ Looks = Mapping[str, Mapping[str, Any]]
 Machines = Iterable[Mapping[str, Any]]
 
 
-def _tcp_ports(role: str, other: str, mirror: bool) -> list[int]:
+def _tcp_ports(role: str, other: str, spec: Spec) -> list[int]:
     """The ports of another machine that one has to reach, by what both are going to be."""
+    distribution, mirror = distribution_in(spec), settings(spec, "server").on("embedded-registry")
     if "loadbalancer" in (role, other):
-        return [] if other == "agent" or role == other else [*API_PORTS]
-    ports = {KUBELET_PORT, *(REGISTRY_PORTS if mirror else ())}
+        return [] if other == "agent" or role == other else [*distribution.ports]
+    ports = {KUBELET_PORT, *((REGISTRY_PORT, distribution.register_port) if mirror else ())}
     if other == "server":
-        ports.update(SERVER_PORTS if role == "server" else API_PORTS)
+        ports.update(distribution.ports, ETCD_PORTS if role == "server" else ())
     return sorted(ports)
+
+
+def _overlay_port(spec: Spec) -> int | None:
+    if spec["distribution"] == "k3s":
+        return k3s.OVERLAY_PORTS.get("".join(settings(spec, "server").texts("flannel-backend")) or "vxlan")
+    return OVERLAY_PORTS.get(pod_network(spec))
 
 
 def preflight_peers(name: str, machines: Machines, spec: Mapping) -> list[dict[str, Any]]:
@@ -55,8 +65,7 @@ def preflight_peers(name: str, machines: Machines, spec: Mapping) -> list[dict[s
     role = roles[name]
     alike = natural_sort(each for each in known if roles[each] == role)
     near = {alike[(alike.index(name) + step) % len(alike)] for step in range(1, NEIGHBOURS + 1)}
-    overlay = OVERLAY_PORTS.get(pod_network(normal))
-    mirror = settings(normal, "server").on("embedded-registry")
+    overlay = _overlay_port(normal)
     found = []
     for other in natural_sort(known):
         machine, others = known[other], roles[other]
@@ -67,7 +76,7 @@ def preflight_peers(name: str, machines: Machines, spec: Mapping) -> list[dict[s
         # The port of a node that runs is silent, as nobody but the kernel listens there.
         nodes = "loadbalancer" not in (role, others)
         udp = [overlay] if overlay and nodes and machine["state"] != "joined" else []
-        ports = {"tcp": _tcp_ports(role, others, mirror), "udp": udp}
+        ports = {"tcp": _tcp_ports(role, others, normal), "udp": udp}
         found.append({"name": other, "address": machine["address"], **ports})
     return found
 
@@ -75,12 +84,8 @@ def preflight_peers(name: str, machines: Machines, spec: Mapping) -> list[dict[s
 def node_errors(looks: Looks, machines: Machines, spec: Mapping, version: str = "") -> list[Problem]:
     """Everything about the machines that would break the cluster; version is the one to be installed."""
     normal, seen, known = normalise(spec), _seen(looks), list(map(plain, machines))
-    return [
-        *_twins(seen),
-        *_clocks(seen),
-        *_ways(seen),
-        *(each for machine in _new_nodes(seen, known, normal) for each in _node(machine, seen, normal, version)),
-    ]
+    nodes = (each for machine in _new_nodes(seen, known, normal) for each in _node(machine, seen, normal, version))
+    return [*_twins(seen), *_clocks(seen), *_ways(seen), *reworded(nodes, normal)]
 
 
 def node_notes(looks: Looks, machines: Machines, spec: Mapping) -> list[str]:
@@ -102,7 +107,7 @@ def node_notes(looks: Looks, machines: Machines, spec: Mapping) -> list[str]:
             )
         if look["selinux"] == "enforcing" and not as_bool(config.get("selinux")):
             notes.append(f"{name}: SELinux is enforcing, but containers run without labels: set the RKE2 key selinux")
-    return notes
+    return list(map(distribution_in(normal).reword, notes))
 
 
 def _seen(looks: Looks) -> dict[str, dict[str, Any]]:
@@ -172,6 +177,18 @@ def _ways(seen: Looks) -> Iterator[Problem]:
         yield problem(target, f"{ports_text} can't be reached from {_and(names)} ({why})", fix)
 
 
+def _hardware(look: Mapping[str, Any], role: str, spec: Spec) -> Iterator[tuple[str, str]]:
+    architecture, least = ARCHITECTURES.get(look["machine"]), distribution_in(spec).least_memory.get(role, 0)
+    if architecture is None:
+        yield f"its system is for {look['machine']}", "install one of 64 bits, for amd64 or arm64"
+    elif spec["mirror"] and architecture not in spec["kubernetes"]["architectures"]:
+        yield f"the mirror has nothing for {architecture}", "add that to slipway_rke2.architectures, and run mirror"
+    if not look["memory_cgroup"] and not look["container"]:
+        yield "its kernel has no control group for memory, so no pod can start", MEMORY_CGROUP
+    if look["memory"] < least * USABLE_MEMORY:
+        yield f"it has {look['memory']} MiB of memory", f"take a machine with {least} or more for a node as {role}"
+
+
 def _node(machine: Mapping[str, Any], seen: Looks, spec: Spec, version: str) -> Iterator[Problem]:
     name, look = machine["name"], seen[machine["name"]]
     release = rke2_version(version)
@@ -182,11 +199,12 @@ def _node(machine: Mapping[str, Any], seen: Looks, spec: Spec, version: str) -> 
         words = f"it uses control groups of version 1, and the kubelet of {version} doesn't start with them"
         fix = "boot it with the kernel argument systemd.unified_cgroup_hierarchy=1, or take a newer system"
         yield problem(name, words, fix)
+    yield from (problem(name, *each) for each in _hardware(look, wanted_role(machine, spec), spec))
     for path in look.get("missing_files") or []:
         words = f"{path}, which RKE2's configuration names, is not there"
         yield problem(name, words, "give its text in slipway_rke2.files, or put it there")
     # Packages are installed after the check.
-    has_policy = look["selinux_policy"] or "rke2-selinux" in spec["node"]["packages"]
+    has_policy = look["selinux_policy"] or f"{spec['distribution']}-selinux" in spec["node"]["packages"]
     if as_bool(rke2_machine_config(machine, spec).get("selinux")) and not has_policy:
         words = "the RKE2 key selinux is set, but the policy for RKE2 is not installed"
         fix = "install the package rke2-selinux (rpm.rancher.io), anew if it is there, or leave the key out where"

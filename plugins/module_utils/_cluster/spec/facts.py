@@ -80,7 +80,7 @@ def _proxmox_failure(answer: Mapping) -> Problem:
 def _release_failure(spec: Spec, answer: Mapping) -> Problem:
     error = answer.get("error") or {}
     words = str(error.get("words") or answer.get("msg") or "no answer")
-    rke2 = spec["rke2"]
+    rke2 = spec["kubernetes"]
     version = rke2["version"] or spec["upgrade_to"]
     path = "slipway_rke2.version" if rke2["version"] else "slipway_upgrade_to" if version else "slipway_rke2.channel"
     if words.startswith("the mirror lacks"):

@@ -31,7 +31,7 @@ def migration_values(spec: Spec) -> dict[str, dict[str, Any]]:
     if not stage:
         return {}
     provider = "--providers.kubernetesingressnginx"
-    own = (spec["rke2"]["charts"].get("rke2-traefik") or {}).get("additionalArguments") or []
+    own = (spec["kubernetes"]["charts"].get("rke2-traefik") or {}).get("additionalArguments") or []
     options = {
         "": "true",
         ".controllerclass": CONTROLLER,

@@ -6,17 +6,28 @@ It never fails. What can't be understood falls back to its default; saying so is
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from copy import deepcopy
 from dataclasses import replace
 from typing import Any
 
 from ..._common import os_images as presets
+from ..._common.distribution import DISTRIBUTIONS, Distribution
 from ..._common.formats import normalize_mac, parse_network
-from ..._common.values import as_bool, as_int, plain
+from ..._common.values import Problem, as_bool, as_int, plain
 from .schema import FROM_INVENTORY, INVENTORY, KURED_CHART_URL, OWN_KEYS, VARIABLES, Field, short
 
 Spec = Mapping[str, Any]
+
+
+def distribution_in(spec: Spec) -> Distribution:
+    return DISTRIBUTIONS[spec["distribution"]]
+
+
+def reworded(problems: Iterable[Problem], spec: Spec) -> list[Problem]:
+    """Checks speak of RKE2 and its variables; the user reads those of the chosen distribution."""
+    reword = distribution_in(spec).reword
+    return [{key: reword(text) for key, text in each.items()} for each in problems]
 
 
 def coerce(field: Field, value: Any) -> tuple[bool, Any]:
@@ -91,9 +102,9 @@ def public(variables: Any, upstream: bool = False) -> Spec:
     if upstream:
         spec["mirror"] = None
     elif mirror:  # images.py does the same for images
-        rke2 = {key: presets.mirrored(mirror, spec["rke2"][key]) for key in ("artifact_url", "channel_url")}
+        urls = {key: presets.mirrored(mirror, spec["kubernetes"][key]) for key in ("artifact_url", "channel_url")}
         chart = presets.mirrored(mirror, spec["kured"]["chart_url"] or KURED_CHART_URL)
-        spec.update(rke2={**spec["rke2"], **rke2}, kured={**spec["kured"], "chart_url": chart})
+        spec.update(kubernetes={**spec["kubernetes"], **urls}, kured={**spec["kured"], "chart_url": chart})
     spec["ssh"] = {**spec["ssh"], "password_hash": None}
     spec["hosts"] = {
         name: {**host, "power": {"driver": host["power"].get("driver")}} for name, host in spec["hosts"].items()
@@ -109,6 +120,10 @@ def normalise(variables: Any) -> Spec:
     spec = {short(name): _fill(field, given.get(name)) for name, field in VARIABLES.items()}
     for name, machine in (given.get(INVENTORY) or {}).items():
         _add_machine(spec, name, machine)
+    # One place for the settings, whichever distribution they are for.
+    spec["kubernetes"] = {name: spec.pop(name) for name in DISTRIBUTIONS}[spec["distribution"]]
+    for each in [*spec["classes"].values(), *spec["hosts"].values()]:
+        each["rke2_config"] = {name: each.pop(f"{name}_config") for name in DISTRIBUTIONS}[spec["distribution"]]
     endpoint = spec["endpoint"]
     if not endpoint["mode"]:
         has_balancers = any(each["role"] == "loadbalancer" for each in spec["classes"].values())

@@ -235,7 +235,7 @@ class Planner:
         address6 = self.network6 and (
             existing.get("address6") or host.get("address6") or self._address(member, self.network6)
         )
-        labels = {**spec["rke2"]["labels"], **(each.get("labels") or {}), **(host.get("labels") or {})}
+        labels = {**spec["kubernetes"]["labels"], **(each.get("labels") or {}), **(host.get("labels") or {})}
         about = {"cluster": self.cluster, "role": role, "class": member.class_name, "name": member.name}
         tags = ["slipway", *(f"{key}.{value}" for key, value in about.items())]
         if not existing:

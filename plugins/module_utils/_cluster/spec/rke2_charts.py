@@ -15,7 +15,7 @@ from .declared import machine_networks
 from .ingress_migration import NGINX, TRAEFIK, migration_values
 from .normal import Spec
 from .rke2_config import offered, release_of
-from .rke2_settings import Settings, settings
+from .rke2_settings import Settings, pod_network, settings
 from .services import speaker_of
 
 # From this minor on, new clusters get Traefik where nothing is said; those that had ingress-nginx keep it.
@@ -66,15 +66,18 @@ def chart_values(spec: Spec) -> dict[str, Any]:
     return merge(_with_card(spec), {**cilium, **migration_values(spec)})
 
 
+def has_other_way_out(spec: Spec) -> bool:
+    """Whether a machine's default route may be on another card than the one between the nodes."""
+    cards = [card for each in [*spec["classes"].values(), *spec["hosts"].values()] for card in each["nics"] or []]
+    elsewhere = any(card["gateway"] or card["dhcp"] and not spec["network"]["gateway"] for card in cards)
+    return elsewhere or not all(host.get("way_out", True) for host in spec["hosts"].values())
+
+
 def _with_card(spec: Spec) -> dict[str, Any]:
     """The user's values, and the card between nodes where canal would take that of the default route."""
-    charts, name = spec["rke2"]["charts"], "rke2-canal"
-    owners = [*spec["classes"].values(), *spec["hosts"].values()]
-    cards = [card for each in owners for card in each["nics"] or []]
-    elsewhere = any(card["gateway"] or card["dhcp"] and not spec["network"]["gateway"] for card in cards)
-    elsewhere = elsewhere or not all(host.get("way_out", True) for host in spec["hosts"].values())
+    charts, name = spec["kubernetes"]["charts"], "rke2-canal"
     said = (charts.get(name) or {}).get("flannel") or {}
-    if not elsewhere or "canal" not in (settings(spec, "server").texts("cni") or ["canal"]):
+    if not has_other_way_out(spec) or pod_network(spec) != "canal":
         return charts
     if said.get("iface") or said.get("regexIface") or configured_elsewhere(spec, name):
         return charts
@@ -88,7 +91,7 @@ def _with_card(spec: Spec) -> dict[str, Any]:
 def configured_elsewhere(spec: Spec, chart: str) -> bool:
     """Whether a manifest of the user's own gives the chart its values."""
     named = re.compile(rf"""name['"]?:\s*['"]?{re.escape(chart)}['"]?\s*([,}}\n]|$)""")
-    texts = [str(each) for each in spec["rke2"]["manifests"].values()]
+    texts = [str(each) for each in spec["kubernetes"]["manifests"].values()]
     return any("HelmChartConfig" in text and named.search(text) for text in texts)
 
 
@@ -131,8 +134,8 @@ def _nearest(name: str) -> str:
 def absent_charts(spec: Spec, version: str) -> Iterator[Problem]:
     """Values for a chart that nobody installs."""
     server = settings(spec, "server")
-    own = [str(each) for each in spec["rke2"]["manifests"].values()]
-    for name in spec["rke2"]["charts"]:
+    own = [str(each) for each in spec["kubernetes"]["manifests"].values()]
+    for name in spec["kubernetes"]["charts"]:
         if any("HelmChart" in each and name in each for each in own):
             continue
         complaint = _absence(name, server, version)

@@ -8,8 +8,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from ..._common.distribution import K3S, RKE2, Distribution
 from ..._common.formats import rke2_version
 from ..._common.values import Problem, as_bool, as_int, choose_from, plain, problem
+from . import k3s
 from .rke2_keys import K3S_KEYS, LAST_MINOR, PARTS, TABLE
 
 # (minor, patch, RKE2 revision); a span is (first release, last minor).
@@ -45,14 +47,16 @@ class Key:
     def roles(self) -> tuple[str, ...]:
         return ("server", "agent") if self.kind == "both" else (self.kind,)
 
-    def since(self, role: str) -> str:
+    def since(self, role: str, distribution: Distribution = RKE2) -> str:
         """The releases that have it, in words."""
         words = []
         for first, last in self.spans[role]:
             if first[1:] == (0, 0):
                 words.append(f"1.{first[0]}" if last == first[0] else f"1.{first[0]} to 1.{last}")
             else:
-                words.append(f"v1.{first[0]}.{first[1]}+rke2r{max(first[2], 1)} and later of 1.{first[0]}")
+                words.append(
+                    f"v1.{first[0]}.{first[1]}+{distribution.revision}{max(first[2], 1)} and later of 1.{first[0]}"
+                )
         return ", ".join(words) or "no release yet"
 
 
@@ -92,6 +96,13 @@ def _parse(name: str, known: list[str]) -> Key:
 
 
 KEYS: dict[str, Key] = {name: _parse(name, known) for name, known in sorted(rows(TABLE))}
+_K3S_OWN = {name: _parse(name, known) for name, known in rows(k3s.TABLE)}
+# By distribution; and all of them, since a key that both take means the same to both.
+KEYS_OF = {
+    RKE2.name: KEYS,
+    K3S.name: {**{name: key for name, key in KEYS.items() if not re.fullmatch(k3s.LACKS, name)}, **_K3S_OWN},
+}
+ALL_KEYS = {**KEYS, **_K3S_OWN}
 _PARTS = [(kind, name, _spans(releases)) for name, (kind, releases) in rows(PARTS)]
 
 
@@ -137,7 +148,7 @@ _MANAGED = {
     "leave it out: slipway counts etcd's voters before each step, so the data store is the embedded etcd":
         "datastore-cafile datastore-certfile datastore-endpoint datastore-keyfile",
 }  # fmt: skip
-MANAGED = {key: way_out for way_out, keys in _MANAGED.items() for key in keys.split()}
+MANAGED = {key: way_out for way_out, keys in {**_MANAGED, **k3s.MANAGED}.items() for key in keys.split()}
 _S3_SECRET = (
     "put it, with all other etcd-s3-* keys, into a Secret of type etcd.k3s.cattle.io/s3-config-secret in kube-system"
     " and name that one by etcd-s3-config-secret: config.yaml holds no secret, and RKE2 reads only one of the two"
@@ -146,26 +157,34 @@ _S3_SECRET = (
 
 def keys_for_role(config: Mapping[str, Any] | None, role: str) -> dict[str, Any]:
     """The part of a configuration for all nodes that this role takes; unknown keys stay, to be complained about."""
-    return {name: value for name, value in (config or {}).items() if name not in KEYS or role in KEYS[name].roles()}
+    return {
+        name: value for name, value in (config or {}).items() if name not in ALL_KEYS or role in ALL_KEYS[name].roles()
+    }
 
 
 def rke2_config_errors(
-    config: Mapping[str, Any] | None, role: str, version: str = "", path: str = "rke2_config"
+    config: Mapping[str, Any] | None,
+    role: str,
+    version: str = "",
+    path: str = "rke2_config",
+    distribution: Distribution = RKE2,
 ) -> list[Problem]:
-    """What is wrong with RKE2 keys for a role (server, agent or both) in a version; without one in any version."""
+    """What is wrong with keys for a role (server, agent or both) in a version; without one in any version."""
     release = release_of(version)
     found = []
     for name, value in plain(config or {}).items():
-        complaint = _key_problem(str(name), value, role, release)
+        complaint = _key_problem(str(name), value, role, release, distribution)
         if complaint:
             found.append(problem(f"{path}.{name}", *complaint))
     return found
 
 
-def _key_problem(name: str, value: Any, role: str, release: Release | None) -> tuple[str, str] | None:
-    key = KEYS.get(name)
+def _key_problem(
+    name: str, value: Any, role: str, release: Release | None, distribution: Distribution
+) -> tuple[str, str] | None:
+    key = KEYS_OF[distribution.name].get(name)
     if key is None:
-        return _unknown(name, role)
+        return _unknown(name, role, distribution)
     if name in MANAGED:
         return "this key is slipway's own", MANAGED[name]
     if key.secret:
@@ -173,12 +192,18 @@ def _key_problem(name: str, value: Any, role: str, release: Release | None) -> t
     roles = ("server", "agent") if role == "both" else (role,)
     taking = [each for each in roles if each in key.roles()]
     if not taking:
-        words = f"only an RKE2 {key.kind} knows this key; {_article(role)} {role} would leave it out silently"
+        words = (
+            f"only {_article(key.kind)} {key.kind} knows this key; {_article(role)} {role} would leave it out silently"
+        )
         return words, f"move it to slipway_rke2.{key.kind}_config"
     if release is not None and not any(within(key.spans[each], release) for each in taking):
-        wanted = f"1.{release[0]}" if release[1] == ANY_REVISION else f"v1.{release[0]}.{release[1]}+rke2r{release[2]}"
+        wanted = (
+            f"1.{release[0]}"
+            if release[1] == ANY_REVISION
+            else f"v1.{release[0]}.{release[1]}+{distribution.revision}{release[2]}"
+        )
         words = f"RKE2 {wanted} doesn't know this key on {_article(taking[0])} {taking[0]}"
-        return words, f"it exists in {key.since(taking[0])}: leave it out or choose such a version"
+        return words, f"it exists in {key.since(taking[0], distribution)}: leave it out or choose such a version"
     if release is None and not any(key.spans[each] for each in taking):
         return "no released RKE2 knows this key", "leave it out"
     if name == "profile" and str(value) not in key.values and (release or (LAST_MINOR,))[0] >= ONE_PROFILE:
@@ -196,13 +221,16 @@ _INSTEAD_OF_K3S = {
 }
 
 
-def _unknown(name: str, role: str) -> tuple[str, str]:
-    if name.endswith("+") and name[:-1] in KEYS:
+def _unknown(name: str, role: str, distribution: Distribution) -> tuple[str, str]:
+    keys = KEYS_OF[distribution.name]
+    if name in KEYS:
+        return "this key is the other distribution's", k3s.INSTEAD.get(name, "leave it out")
+    if name.endswith("+") and name[:-1] in keys:
         return "RKE2 reads 'key+' only in config.yaml.d", f"write {name[:-1]} with the whole list"
     if name in K3S_KEYS:
         usual = "choose the network with cni" if name.startswith("flannel") else "leave it out"
         return "this key is k3s's; RKE2 has none", _INSTEAD_OF_K3S.get(name, usual)
-    usable = [each.name for each in KEYS.values() if not each.hidden and (role == "both" or role in each.roles())]
+    usable = [each.name for each in keys.values() if not each.hidden and (role == "both" or role in each.roles())]
     guess = choose_from(name, usable)
     if not guess.startswith("did you mean"):
         guess = "see RKE2's reference of server and agent options"

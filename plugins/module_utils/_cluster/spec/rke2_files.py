@@ -7,11 +7,10 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ..._common import os_images as presets
-from ..._common.distribution import RKE2
 from ..._common.values import Problem, problem
 from .check_network import dual_stack, inner_networks
 from .declared import classes_and_hosts, in_inventory, machine_networks, wanted_role
-from .normal import Spec
+from .normal import Spec, distribution_in
 from .rke2_settings import Setting, Settings, all_settings, settings
 
 
@@ -25,7 +24,7 @@ def _given(value: Any) -> Any:
 
 def registries(spec: Spec) -> dict[str, Any]:
     """registries.yaml; empty without any. A mirror without end points is one for the embedded registry."""
-    parts = spec["rke2"]["registries"]
+    parts = spec["kubernetes"]["registries"]
     return {part: {name: _given(each) for name, each in entries.items()} for part, entries in parts.items() if entries}
 
 
@@ -75,14 +74,18 @@ def modules(machine: Mapping[str, Any]) -> list[str]:
 
 # Keys with the path of a file that has to be there, and those that only the API server reads.
 _KEYS = ("cloud-provider-config", "image-credential-provider-config", "private-registry", "resolv-conf")
+_KEYS += ("flannel-cni-conf", "flannel-conf", "vpn-auth-file")
 _API_KEYS = ("audit-policy-file", "etcd-s3-endpoint-ca", "pod-security-admission-config-file")
 _FLAGS = ("-file", "-config", "-kubeconfig")
 # RKE2 and slipway write here by themselves.
-_OURS = ("config.yaml", "config.yaml.d/", "registries.yaml", "server-token", "agent-token", "rke2.yaml")
-FOLDER = f"{RKE2.config_dir}/"
-_MADE = (*(FOLDER + name for name in (*_OURS, "rke2-pss.yaml", "audit-policy.yaml")), "/var/lib/rancher/")
+_OURS = ("config.yaml", "config.yaml.d/", "registries.yaml", "server-token", "agent-token", "rke2.yaml", "k3s.yaml")
+_MADE = (*_OURS, "rke2-pss.yaml", "audit-policy.yaml")
 # Nothing is here on a new machine of a distribution's own image.
 _EMPTY = ("/etc/rancher/", "/etc/kubernetes/")
+
+
+def _in_folder(names: tuple[str, ...], spec: Spec) -> tuple[str, ...]:
+    return tuple(f"{distribution_in(spec).config_dir}/{name}" for name in names)
 
 
 def named_files(each: Settings, spec: Spec) -> dict[str, str]:
@@ -95,10 +98,11 @@ def named_files(each: Settings, spec: Spec) -> dict[str, str]:
         for name, value in each.flags(key).items():
             if (name == "config" or name.endswith(_FLAGS)) and name != "log-file":
                 found[value] = each[key].path
-    for name, about in spec["rke2"]["registries"]["configs"].items():
+    for name, about in spec["kubernetes"]["registries"]["configs"].items():
         for key in ("ca_file", "cert_file", "key_file"):
             found[str(about["tls"][key] or "")] = f"slipway_rke2.registries.configs.{name}.tls.{key}"
-    return {path: variable for path, variable in found.items() if path.startswith("/") and not path.startswith(_MADE)}
+    made = (*_in_folder(_MADE, spec), "/var/lib/rancher/")
+    return {path: variable for path, variable in found.items() if path.startswith("/") and not path.startswith(made)}
 
 
 def files_for(machine: Mapping[str, Any], spec: Spec) -> tuple[dict[str, Any], list[str]]:
@@ -110,7 +114,7 @@ def files_for(machine: Mapping[str, Any], spec: Spec) -> tuple[dict[str, Any], l
     if role not in ("server", "agent"):
         return {}, []
     own = named_files(settings(spec, role, machine["class"], machine["name"]), spec)
-    brought = spec["rke2"]["files"]
+    brought = spec["kubernetes"]["files"]
     anywhere = {path for each in all_settings(spec) for path in named_files(each, spec)} if brought else set()
     written = {path: text for path, text in brought.items() if path in own or path not in anywhere}
     return written, [path for path in own if path not in brought]
@@ -128,9 +132,9 @@ def _may_have_files(spec: Spec) -> bool:
 
 
 def missing_files(spec: Spec, version: str) -> Iterator[Problem]:
-    brought = spec["rke2"]["files"]
+    brought = spec["kubernetes"]["files"]
     for path in brought:
-        if path.startswith(tuple(FOLDER + name for name in _OURS)):
+        if path.startswith(_in_folder(_OURS, spec)):
             fix = "use slipway_rke2.config or slipway_rke2.registries"
             yield problem(f"slipway_rke2.files.{path}", "slipway writes this file itself", fix)
     if _may_have_files(spec):

@@ -105,7 +105,7 @@ def room(server: Settings) -> Iterator[tuple[Network, int, int]]:
 
 def gives_shares(spec: Spec) -> bool:
     """Whether pods get their addresses from the node's share."""
-    mode = (spec["rke2"]["charts"].get("rke2-cilium") or {}).get("ipam")
+    mode = (spec["kubernetes"]["charts"].get("rke2-cilium") or {}).get("ipam")
     network = pod_network(spec)
     own = network == "cilium" and isinstance(mode, dict) and mode.get("mode", "kubernetes") != "kubernetes"
     return network in BY_SHARE and not own

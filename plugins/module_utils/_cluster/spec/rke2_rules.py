@@ -26,10 +26,10 @@ def _kube_proxy(spec: Spec, version: str) -> Iterator[Problem]:
         return
     path, network = server.path("disable-kube-proxy"), pod_network(spec)
     chart = f"rke2-{network}"
-    values = spec["rke2"]["charts"].get(chart) or {}
+    values = spec["kubernetes"]["charts"].get(chart) or {}
     words = f"nothing takes the place of kube-proxy, so no Service would answer: {network}"
     if network in ("canal", "flannel"):
-        yield problem(path, f"{words} can't", "leave it out, or choose cni: cilium or calico, which can")
+        yield problem(path, f"{words} can't", "leave it out, or choose a network that can, such as cilium")
     elif network == "cilium" and not configured_elsewhere(spec, chart):
         on = str(values.get("kubeProxyReplacement")).lower() in ("true", "strict")
         lacking = [] if on else ["kubeProxyReplacement: true"]
@@ -51,7 +51,7 @@ def _kube_proxy(spec: Spec, version: str) -> Iterator[Problem]:
 
 
 def _values(spec: Spec, version: str) -> Iterator[Problem]:
-    for chart, values in spec["rke2"]["charts"].items():
+    for chart, values in spec["kubernetes"]["charts"].items():
         path = f"slipway_rke2.charts.{chart}"
         if configured_elsewhere(spec, chart):
             words = "slipway_rke2.manifests has a HelmChartConfig for it, too, and RKE2 takes one of them only"
@@ -227,7 +227,7 @@ def _together(spec: Spec, version: str) -> Iterator[Problem]:
 def _other_runtime(spec: Spec, each: Settings) -> Iterator[Problem]:
     path, words = each.path("container-runtime-endpoint"), "RKE2's own containerd is off with it, and nobody reads"
     own = [key for key in ("default-runtime", "snapshotter", "nonroot-devices", "embedded-registry") if key in each]
-    own += [f"slipway_rke2.registries.{part}" for part, said in spec["rke2"]["registries"].items() if said]
+    own += [f"slipway_rke2.registries.{part}" for part, said in spec["kubernetes"]["registries"].items() if said]
     if own:
         yield problem(path, f"{words} {', '.join(own)}", "leave it out, or them")
 
@@ -256,7 +256,7 @@ def _is_broken(pattern: str) -> bool:
 
 
 def _registries(spec: Spec, version: str) -> Iterator[Problem]:
-    registries, path = spec["rke2"]["registries"], "slipway_rke2.registries"
+    registries, path = spec["kubernetes"]["registries"], "slipway_rke2.registries"
     known = {urlsplit(url).netloc for mirror in registries["mirrors"].values() for url in mirror["endpoint"] or []}
     known |= set(registries["mirrors"])
     for part in ("mirrors", "configs"):
@@ -310,8 +310,8 @@ RKE2_RULES: tuple[Rule, ...] = (
     Rule("keys together", "rancher/rke2 pkg/rke2/rke2_linux.go", _together),
     Rule("registries", f"{_K3S} pkg/agent/containerd; docs.rke2.io/install/private_registry", _registries),
     Rule("files", "rancher/rke2 pkg/staticpod: what isn't there isn't mounted", missing_files),
-    Rule("ingress", "rancher/rke2#10037, #11156; docs.rke2.io/reference/ingress_migration", ingress),
-    Rule("disabled charts", "rancher/rke2 charts/chart_versions.yaml", unknown_disabled),
-    Rule("values of charts", "rancher/rke2 charts/chart_versions.yaml, pkg/cli/cmds/server.go", absent_charts),
+    Rule("ingress", "rancher/rke2#10037, #11156; docs.rke2.io/reference/ingress_migration", ingress, "rke2"),
+    Rule("disabled charts", "rancher/rke2 charts/chart_versions.yaml", unknown_disabled, "rke2"),
+    Rule("values of charts", "rancher/rke2 charts/chart_versions.yaml, pkg/cli/cmds/server.go", absent_charts, "rke2"),
     Rule("values in one place", "rancher/rke2-docs#523; cilium/cilium#36131", _values),
 )

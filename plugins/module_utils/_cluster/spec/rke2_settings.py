@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple
 
+from ..._common.distribution import K3S
 from ..._common.values import Problem, as_bool
 from .declared import class_of, wanted_role
 from .ingress_migration import STAGES
@@ -23,6 +24,7 @@ class Rule(NamedTuple):
     name: str
     source: str  # where the server's behaviour is known from: upstream's documentation, source file or issue
     errors: Callable[[Spec, str], Iterator[Problem]]
+    only: str = ""  # the distribution that it is about, unless it holds for both
 
 
 class Setting(NamedTuple):
@@ -59,7 +61,7 @@ class Settings(dict[str, Setting]):
 
 def settings(spec: Spec, role: str, class_name: str = "", host: str = "") -> Settings:
     """What applies to a role, or to a class or host of it: the later one wins, key by key."""
-    rke2, found = spec["rke2"], Settings()
+    rke2, found = spec["kubernetes"], Settings()
     found.role = role
     if role not in ("server", "agent"):
         return found
@@ -78,7 +80,10 @@ def settings(spec: Spec, role: str, class_name: str = "", host: str = "") -> Set
 
 def pod_network(spec: Spec) -> str:
     """The network of pods: multus is named together with another one, which comes last."""
-    return (settings(spec, "server").texts("cni") or ["canal"])[-1]
+    server = settings(spec, "server")
+    if spec["distribution"] == K3S.name:
+        return "none" if server.texts("flannel-backend") == ["none"] else "flannel"
+    return (server.texts("cni") or ["canal"])[-1]
 
 
 def rke2_machine_config(machine: Mapping[str, Any], spec: Mapping, role: str = "") -> dict[str, Any]:

@@ -7,6 +7,7 @@ import functools
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ..._common.distribution import DISTRIBUTIONS, K3S, RKE2, Distribution
 from ..._common.packing import FORMATS
 
 ROLES = ("loadbalancer", "server", "agent")
@@ -32,7 +33,7 @@ INTERNAL_PREFIX = "slipway__"
 # The machines of the inventory by name, as a run hands them to the specification; and their kind of boot.
 INVENTORY, FROM_INVENTORY = "slipway__inventory", "inventory"
 # Keys of a host that such a machine sets in variables of its own, as slipway_KEY.
-OWN_KEYS = ("address", "labels", "taints", "rke2_config", "power")
+OWN_KEYS = ("address", "labels", "taints", "rke2_config", "k3s_config", "power")
 # Only machines that are declared need these.
 FOR_DECLARED = ("slipway_classes", "slipway_network", "slipway_ssh", "slipway_proxmox")
 
@@ -217,6 +218,7 @@ _HARDWARE = _dict(
     rke2_config=_map(
         "RKE2 keys for these machines only, merged over `slipway_rke2` key by key.", example={"selinux": True}
     ),
+    k3s_config=_map("The same for k3s, merged over `slipway_k3s`.", example={"flannel-iface": "eth1"}),
     tags=_list("More Proxmox tags of your own.", format="tag", example=["backup-daily"]),
     nics=_list(
         "More network cards, after the one in `slipway_network`. A host's list replaces that of its class.", _NIC
@@ -365,6 +367,70 @@ _HOST = _dict(
     # A host that sets nothing takes its class's value, so nothing here has a default of its own.
     **{name: replace(each, default=None, default_text="from the class") for name, each in _HARDWARE.items()},
 )
+
+
+def _kubernetes(distribution: Distribution, help_text: str) -> Field:
+    return _dict(
+        help_text,
+        version=_str(
+            "A released version; either this or `channel`.",
+            "version",
+            default_text="from `channel`",
+            example=f"v1.35.7+{distribution.revision}1",
+        ),
+        channel=_str(
+            "A channel, resolved once and then kept.",
+            "channel",
+            default_text="`stable` when there is no `version`",
+            example="stable",
+        ),
+        config=_map(
+            "Keys of `config.yaml` for all nodes. Keys that only servers know are left out of the agents' files.",
+            example={"cni": "canal"},
+        ),
+        server_config=_map(
+            "Keys of `config.yaml` for servers, merged over `config`.", example={"etcd-snapshot-retention": 10}
+        ),
+        agent_config=_map(
+            "Keys of `config.yaml` for agents, merged over `config`.", example={"kubelet-arg": ["max-pods=200"]}
+        ),
+        labels=_map("Labels of all nodes.", _str(format="label_value"), example={"site": "a"}, key_format="label_key"),
+        registries=_REGISTRIES,
+        charts=_map(
+            "Values for the charts that the distribution comes with, such as that of the network.",
+            _map(),
+            example={"rke2-canal": {"flannel": {"iface": "eth0"}}},
+            key_format="label",
+            key_word="chart",
+        ),
+        manifests=_map(
+            "Objects that the cluster gets, as text, as one object or as a list of objects, by a name of your own.",
+            example={"team": {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "team"}}},
+            key_format="label",
+            key_word="manifest",
+        ),
+        files=_map(
+            "Files that the configuration names, by path: their text, or an object that is written as YAML. They"
+            " go only where they are named, and only root can read them.",
+            example={"/etc/rancher/rke2/audit.yaml": "{{ lookup('file', 'audit.yaml') }}"},
+            key_format="path",
+            key_word="file",
+        ),
+        architectures=_list(
+            "Those of your machines: preflight looks for the release of each, and `mirror` fetches it.",
+            _str(choices=tuple(distribution.artifacts)),
+            default=["amd64"],
+            example=["amd64", "arm64"],
+        ),
+        artifact_url=_str(
+            "Where releases are downloaded; the version follows it in the path.",
+            "url",
+            default=distribution.artifact_url,
+        ),
+        channel_url=_str("Where channels are resolved.", "url", default=distribution.channel_url),
+    )
+
+
 VARIABLES: dict[str, Field] = {
     "slipway_cluster": _str(
         "The cluster's name: part of host names and of the Proxmox tag `cluster.<name>`.",
@@ -537,8 +603,8 @@ VARIABLES: dict[str, Field] = {
         ),
     ),
     "slipway_address": _str(
-        "The address that the cluster uses. This and the next four are variables of a host or group in `rke2_server`,"
-        " `rke2_agent` or `loadbalancer`.",
+        "The address that the cluster uses. This and the next five are variables of a host or group in `rke2_server`,"
+        " `rke2_agent`, `k3s_server`, `k3s_agent` or `loadbalancer`.",
         "address",
         default_text="the one in `slipway_network.cidr`, else near the `vip`, else `ansible_host`, else of the way out",
         example="192.0.2.21",
@@ -547,6 +613,7 @@ VARIABLES: dict[str, Field] = {
     "slipway_labels": replace(_HARDWARE["labels"], help="Node labels."),
     "slipway_taints": replace(_HARDWARE["taints"], help="Node taints; `site` keeps them as declared."),
     "slipway_rke2_config": _HARDWARE["rke2_config"],
+    "slipway_k3s_config": _HARDWARE["k3s_config"],
     "slipway_power": _map(
         "Its power switch, with the keys of `power` in `slipway_hosts`; for `repair` and `delete_host` when it hangs.",
         example={"driver": "ipmi", "address": "mini1-bmc.example.com", "user": "operator", "password": "..."},
@@ -607,56 +674,15 @@ VARIABLES: dict[str, Field] = {
         ),
         fingerprint=_str("SHA-256 fingerprint of the certificate, instead of a CA.", "fingerprint"),
     ),
-    "slipway_rke2": _dict(
-        "Kubernetes: which RKE2, and how it is configured.",
+    "slipway_distribution": _str(
+        "Which Kubernetes; docs/k3s.md compares the two. A cluster can't change it.",
+        choices=tuple(DISTRIBUTIONS),
+        default=RKE2.name,
+        example="k3s",
         part="Kubernetes",
-        version=_str(
-            "A released version; either this or `channel`.",
-            "version",
-            default_text="from `channel`",
-            example="v1.35.7+rke2r1",
-        ),
-        channel=_str(
-            "A channel, resolved once and then kept.",
-            "channel",
-            default_text="`stable` when there is no `version`",
-            example="stable",
-        ),
-        config=_map(
-            "RKE2 keys for all nodes. Keys that only servers know are left out of the agents' files.",
-            example={"cni": "canal"},
-        ),
-        server_config=_map("RKE2 keys for servers, merged over `config`.", example={"etcd-snapshot-retention": 10}),
-        agent_config=_map("RKE2 keys for agents, merged over `config`.", example={"kubelet-arg": ["max-pods=200"]}),
-        labels=_map("Labels of all nodes.", _str(format="label_value"), example={"site": "a"}, key_format="label_key"),
-        registries=_REGISTRIES,
-        charts=_map(
-            "Values for the charts that RKE2 comes with, such as that of the network.",
-            _map(),
-            example={"rke2-canal": {"flannel": {"iface": "eth0"}}},
-            key_format="label",
-            key_word="chart",
-        ),
-        manifests=_map(
-            "Objects that the cluster gets, as text, as one object or as a list of objects, by a name of your own.",
-            example={"team": {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "team"}}},
-            key_format="label",
-            key_word="manifest",
-        ),
-        files=_map(
-            "Files that the configuration names, by path: their text, or an object that is written as YAML. They"
-            " go only where they are named, and only root can read them.",
-            example={"/etc/rancher/rke2/audit.yaml": "{{ lookup('file', 'audit.yaml') }}"},
-            key_format="path",
-            key_word="file",
-        ),
-        artifact_url=_str(
-            "Where releases are downloaded; the version follows it in the path.",
-            "url",
-            default="https://github.com/rancher/rke2/releases/download",
-        ),
-        channel_url=_str("Where channels are resolved.", "url", default="https://update.rke2.io/v1-release/channels"),
     ),
+    "slipway_rke2": _kubernetes(RKE2, "Which RKE2, and how it is configured."),
+    "slipway_k3s": _kubernetes(K3S, "The same for k3s, with the keys of `slipway_rke2`."),
     "slipway_loadbalancer": _dict(
         "The holders of the virtual address: load balancers, or the servers.",
         profile=_str(
@@ -952,10 +978,10 @@ VARIABLES: dict[str, Field] = {
     "slipway_only_needed": _bool("`reboot`: only machines that ask for it.", default=False),
     "slipway_break_lock": _str("The nonce of a run lock to take over from a dead run; the refusal prints it."),
     "slipway_release_check": _bool(
-        "Look for the RKE2 release before anything is changed; `false` where no server has it.", default=True
+        "Look for the release before anything is changed; `false` where no server has it.", default=True
     ),
     "slipway_upgrade_to": _str(
-        "`upgrade`: the version to go to where `slipway_rke2` names none.",
+        "`upgrade`: the version to go to where `slipway_rke2` or `slipway_k3s` names none.",
         "version",
         default_text="the newest of the channel",
         example="v1.35.7+rke2r1",

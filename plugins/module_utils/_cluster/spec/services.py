@@ -84,10 +84,10 @@ def _speakers(spec: Spec) -> Iterator[Problem]:
     speaker, server, fight = speaker_of(spec), settings(spec, "server"), "two speakers would fight over each address"
     if speaker and server.on("enable-servicelb"):
         yield problem(server.path("enable-servicelb"), f"{fight}: ServiceLB and {speaker}", "leave one of them out")
-    for name, text in spec["rke2"]["manifests"].items() if speaker else ():
+    for name, text in spec["kubernetes"]["manifests"].items() if speaker else ():
         if re.search(r"svc_enable|metallb/speaker|chart['\"]?: ['\"]?\S*metallb", str(text)):
             yield problem(f"slipway_rke2.manifests.{name}", f"{fight}: this one and {speaker}", "leave one of them out")
-    cilium = spec["rke2"]["charts"].get("rke2-cilium") or {}
+    cilium = spec["kubernetes"]["charts"].get("rke2-cilium") or {}
     if speaker == "metallb" and as_bool((cilium.get("l2announcements") or {}).get("enabled")):
         yield problem("slipway_services.by", f"{fight}: Cilium and metallb", "set by: cilium")
     if speaker == "cilium" and pod_network(spec) != "cilium":

@@ -11,6 +11,7 @@ from ..._common.tags import tag_value
 from ..._common.values import SpecError, natural_sort
 from ..._node.reboot_lock import ANNOTATION, entries_of, has_expired
 from ..hosts import holds_vip
+from ..spec.normal import reworded
 from ..spec.schema import DAYS
 from ..spec.windows import reboot_windows
 from ..verbs.convergence import wanted_version
@@ -57,7 +58,7 @@ def cluster_status(looks: Looks) -> dict[str, Any]:
         "site": site_steps(given) if given["proxmox"]["asked"] else [],
         "others": left_to_others(given),
     }
-    document["problems"] = problems_of(document)
+    document["problems"] = reworded(problems_of(document), looks["spec"])
     grades = {problem["grade"] for problem in document["problems"]}
     document["health"] = next((grade for grade in ("trouble", "attention") if grade in grades), "healthy")
     document["next"] = next_commands(document, given["command"])

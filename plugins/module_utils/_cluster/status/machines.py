@@ -10,15 +10,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ..._common.distribution import RKE2
 from ..._common.values import natural_key
+from ..._node.machine import BALANCER
+from ..spec.normal import distribution_in
 
 Looks = Mapping[str, Any]
 Row = dict
 
 SSH = "Failed to connect to the host via ssh: "
 MEMBERS = ("server", "agent")
-SERVICES = {**{role: (unit,) for role, unit in RKE2.units.items()}, "loadbalancer": ("haproxy", "keepalived")}
 
 
 def by_name(items: Iterable[Mapping[str, Any]] | None) -> dict[str, Mapping[str, Any]]:
@@ -28,7 +28,9 @@ def by_name(items: Iterable[Mapping[str, Any]] | None) -> dict[str, Mapping[str,
 def units_of(machine: Mapping[str, Any], looks: Looks) -> tuple[str, ...]:
     """The services that have to run on a host."""
     holds = machine["role"] == "server" and looks["spec"]["endpoint"]["mode"] == "servers"
-    return (*SERVICES.get(machine["role"], ()), *(("keepalived",) if holds else ()))
+    services = {role: (unit,) for role, unit in distribution_in(looks["spec"]).units.items()}
+    services["loadbalancer"] = BALANCER
+    return (*services.get(machine["role"], ()), *(("keepalived",) if holds else ()))
 
 
 def rows(looks: Looks) -> list[Row]:

@@ -151,7 +151,7 @@ def _node(node: Mapping[str, Any]) -> tuple[str, str] | None:
     if not node["ready"]:
         return "its node is not Ready", "repair; or look yourself: journalctl -u rke2-server -u rke2-agent"
     if not node["network"]:
-        return "it has no network for pods, since cni is none", "install one, or name it in slipway_rke2.manifests"
+        return "it has no network for pods, since none is chosen", "install one, or name it in slipway_rke2.manifests"
     if node["etcd_error"]:
         return f"its etcd is unhealthy: {node['etcd_error']}", "repair; or look yourself: journalctl -u rke2-server"
     if node["voter"] is False:

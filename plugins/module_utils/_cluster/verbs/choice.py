@@ -70,7 +70,7 @@ def request_refusal(verb: str, spec: Spec) -> str:
     if verb == "delete_host" and not names:
         return "slipway_target_hosts is not given. Set it to the hosts to delete."
     if verb == "delete_host" and sorted(spec["confirm"]) != sorted(names):
-        lost = "the data of RKE2" if all(in_inventory(spec["hosts"].get(name, {})) for name in names) else "disks"
+        lost = "the data of Kubernetes" if all(in_inventory(spec["hosts"].get(name, {})) for name in names) else "disks"
         return f"Deleting {listed} destroys {lost}. Say so with -e slipway_confirm={listed}."
     if verb == "reinstall_host" and len(names) != 1:
         return "slipway_target_hosts is not given. Set it to the one host to install again."

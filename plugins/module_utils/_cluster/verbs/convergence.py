@@ -6,7 +6,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ..._common.distribution import RKE2
 from ..._common.formats import parse_address
 from ..._common.values import errors_text, natural_sort
 from ..._node.host import release
@@ -15,7 +14,7 @@ from ..hosts import ON_SERVERS, certificate_names, endpoint, peers
 from ..spec.check_network import HOLDERS
 from ..spec.check_nodes import node_errors, node_notes
 from ..spec.mirror import node_images
-from ..spec.normal import Spec
+from ..spec.normal import Spec, distribution_in
 from ..spec.rke2_settings import rke2_machine_config
 from .upgrade import unlike
 
@@ -49,7 +48,7 @@ def convergence_plan(
             _silent_hosts(state, installs)
             or (errors_text(errors, NOT_YET) if errors else "")
             or _limited_renewal(state, spec, installs, renewed)
-            or _unlike_servers(state, spec, configs, nodes)
+            or _unlike_servers(state, spec, configs, nodes, installs)
         ),
         "notes": [
             *node_notes(preflight, machines, spec),
@@ -64,7 +63,7 @@ def convergence_plan(
         "told": _with_holders(_told(state, members, renewed, _installed(installs, version, spec)), state, spec),
         "values": {
             "rke2_version": wanted,
-            "rke2_channel": spec["rke2"]["channel"] or "",
+            "rke2_channel": spec["kubernetes"]["channel"] or "",
             "vrrp_router_id": router_id(spec, state["record"]),
             **({ON_SERVERS: True} if spec["endpoint"]["mode"] == "servers" else {}),
         },
@@ -76,12 +75,16 @@ def _forwarding(state: Mapping[str, Any], spec: Spec, nodes: Sequence[Mapping[st
     servers = peers(state["hosts"], "server")
     if spec["endpoint"]["mode"] != "external" or {each["name"] for each in servers} <= {each["name"] for each in nodes}:
         return []
-    addresses = ", ".join(each["address"] for each in servers)
+    addresses, distribution = ", ".join(each["address"] for each in servers), distribution_in(spec)
+    api, register = distribution.api_port, distribution.register_port
+    checks = {
+        register: f"HTTPS GET /ping answers 200, and port {api} is healthy",
+        api: "HTTPS GET /readyz answers 200 or 401",
+    }
     return [
         f"Your load balancer at {endpoint(spec)} has to pass TCP on to {addresses}, without ending TLS:",
-        f"  port {RKE2.api_port}: healthy while HTTPS GET /readyz answers 200 or 401",
-        f"  port {RKE2.register_port}: healthy while HTTPS GET /ping answers 200, and port {RKE2.api_port} is healthy",
-        "Both are tried once a server is up.",
+        *(f"  port {port}: healthy while {checks[port]}" for port in distribution.ports),
+        "That is tried once a server is up.",
     ]
 
 
@@ -102,7 +105,7 @@ def _with_holders(told: dict[str, Any], state: Mapping[str, Any], spec: Spec) ->
 def renewal_reason(look: Mapping[str, Any], spec: Spec) -> str:
     """Why `site` restarts a server, though nothing else makes it do that. look is the server's rke2_install_info."""
     names = look.get("lacking_names") or certificate_names(spec)
-    return f"RKE2 restarts for a certificate that is for {', '.join(names)}"
+    return f"{distribution_in(spec).title} restarts for a certificate that is for {', '.join(names)}"
 
 
 def told_host(groups: Iterable[str] = (), **variables: Any) -> dict[str, Any]:
@@ -166,7 +169,7 @@ def answering_server(members: Mapping[str, Mapping[str, Any]]) -> tuple[str, lis
 
 def wanted_version(state: Mapping[str, Any], spec: Spec) -> str:
     """A channel is resolved once and then kept in the cluster's record. Only `upgrade` goes on to another version."""
-    record, rke2 = state["record"], spec["rke2"]
+    record, rke2 = state["record"], spec["kubernetes"]
     kept = record.get("rke2_version") if record.get("rke2_channel", "") == (rke2["channel"] or "") else ""
     return rke2["version"] or kept or state["version"]
 
@@ -193,11 +196,16 @@ def _limited_renewal(state: Mapping[str, Any], spec: Spec, installs: Looks, rene
     )
 
 
-def _unlike_servers(state: Mapping[str, Any], spec: Spec, configs: Looks, nodes: Sequence[Mapping[str, Any]]) -> str:
+def _unlike_servers(
+    state: Mapping[str, Any], spec: Spec, configs: Looks, nodes: Sequence[Mapping[str, Any]], installs: Looks
+) -> str:
     """A new server follows the specification; one that runs goes on with what it was started with, until `upgrade`."""
     known = {node["name"] for node in nodes}
     hosts = {host["name"]: host for host in state["hosts"] if host["role"] == "server"}
     joining = [name for name in state["targets"] if name in hosts and name not in known]
+    for name in known & hosts.keys() if joining else ():
+        if installs.get(name, {}).get("host", {}).get("config", {}).get("in_unit"):
+            return f"No server can join while {name} has settings in its unit. Run upgrade first, which moves them."
     for name, config in configs.items() if joining else ():
         if name in known and name in hosts:
             words = unlike(config, rke2_machine_config(hosts[name], spec))

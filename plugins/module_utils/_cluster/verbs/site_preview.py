@@ -10,10 +10,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ..._node.machine import BALANCER
 from ..._node.nodes import own_defaults
 from ..._proxmox.vm.changes import CLOUD_INIT_KEYS
 from ..addons import desired_addons
-from ..status.machines import MEMBERS, SERVICES, Looks, by_name, units_of
+from ..status.machines import MEMBERS, Looks, by_name, units_of
 from .convergence import renewal_reason
 
 # What site does not touch.
@@ -135,7 +136,7 @@ def _balancer(machine: Mapping[str, Any], looks: Looks) -> Iterator[dict[str, st
     if new or old:
         words = [f"haproxy learns {new}" if new else "", f"forgets {old}" if old else ""]
         yield step(name, "configure", " and ".join(filter(None, words)))
-    for unit in SERVICES["loadbalancer"]:
+    for unit in BALANCER:
         active = (seen["services"].get(unit) or {}).get("active")
         if active in ("inactive", "failed"):
             yield step(name, "start", f"{unit} is {active}")
@@ -164,7 +165,7 @@ def config_differs(name: str, looks: Looks) -> bool:
     """Of a machine that has one; site keeps the file of a running member as it is."""
     config = ((looks["seen"].get(name) or {}).get("rke2") or {}).get("config") or {}
     expected = looks["expected"].get(name)
-    return bool(config.get("exists") and expected and config["sha256"] != expected)
+    return bool(config.get("in_unit") or (config.get("exists") and expected and config["sha256"] != expected))
 
 
 def uncompared(looks: Looks) -> str:

@@ -21,6 +21,7 @@ class Verb:
     builds: bool = False  # may make machines, so Proxmox VE has to have what they need
     installs: bool = False  # may install RKE2, so its release has to be there
     takes: bool = False  # may make members of machines of the inventory, so these have to be fit for it
+    takes_over: bool = False  # may also take machines whose k3s somebody else has installed
     addons: bool = False  # installs add-ons or tells what that would meet, so they are checked from outside
     works_offline: bool = False  # takes the hosts from slipway_inventory_file where that exists
     asks_proxmox: bool = True  # and looks at the machines of the inventory
@@ -31,7 +32,9 @@ class Verb:
 
 
 VERBS = {
-    "site": Verb(creates=True, builds=True, installs=True, takes=True, addons=True, choose=choice.purged_hosts),
+    "site": Verb(
+        creates=True, builds=True, installs=True, takes=True, takes_over=True, addons=True, choose=choice.purged_hosts
+    ),
     "provision": Verb(creates=True, builds=True, takes=True),
     "configure": Verb(creates=True, installs=True, takes=True, addons=True, works_offline=True),
     "add_host": Verb(creates=True, builds=True, choose=choice.added_hosts, scope=scope.new_hosts),
@@ -49,7 +52,14 @@ VERBS = {
     "vip_drill": Verb(choose=choice.vip_holders, scope=scope.chosen_hosts),
     "verify": Verb(locks=False, works_offline=True),
     "preflight": Verb(
-        locks=False, creates=True, builds=True, installs=True, takes=True, addons=True, choose=choice.shown_hosts
+        locks=False,
+        creates=True,
+        builds=True,
+        installs=True,
+        takes=True,
+        takes_over=True,
+        addons=True,
+        choose=choice.shown_hosts,
     ),
     "plan": Verb(
         locks=False,
@@ -57,6 +67,7 @@ VERBS = {
         builds=True,
         installs=True,
         takes=True,
+        takes_over=True,
         addons=True,
         choose=choice.purgeable_hosts,
         scope=scope.reachable_hosts,

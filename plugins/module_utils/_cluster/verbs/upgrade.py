@@ -6,12 +6,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ..._common.distribution import RKE2, distribution_of
 from ..._common.values import as_bool, natural_key
 from ..._node import quorum
 from ..._node.release import VERSION, ReleaseError
 from ..spec.check_nodes import CGROUP2_MINOR
 from ..spec.rke2_charts import NGINX_BESIDE_MINOR
-from ..spec.rke2_config import KEYS, MANAGED, listed
+from ..spec.rke2_config import ALL_KEYS, MANAGED, listed
 
 # Nodes as rke2_member_info returns them, and what a look at a machine told: installed, config_differs, restart_due, and
 # cgroup1, whether it has control groups of version 1.
@@ -21,19 +22,20 @@ Host = Mapping[str, Any]
 ORDER = ("loadbalancer", "server", "agent")
 # How many minors a kubelet may be behind the API servers.
 KUBELET_LAG = 3
-# The first RKE2 release with etcd 3.6. That takes members for alive that were removed long ago, unless etcd 3.5.26 has
+# The first release with etcd 3.6. That takes members for alive that were removed long ago, unless etcd 3.5.26 has
 # run before and cleaned up: https://etcd.io/blog/2025/zombie_members_upgrade
 ETCD_36 = (1, 33, 13)
 # The first releases of their minors with etcd 3.5.26, and one that can be reached from any 1.32 and 1.33 without it.
+# These are RKE2's numbers, whose etcd is k3s's build; k3s is taken to have the same.
 ETCD_CLEANS = {32: "v1.32.11+rke2r3", 33: "v1.33.7+rke2r3"}
-ETCD_STEP = "v1.33.9+rke2r1"
+ETCD_STEP = "v1.33.9+{}1"
 
 
 def version_key(version: str) -> tuple[Any, ...]:
     """Sorts releases; a pre-release comes before its release."""
     match = VERSION.match(version)
     if not match:
-        raise ReleaseError(f"{version!r} is not an RKE2 version")
+        raise ReleaseError(f"{version!r} is no version of RKE2 or k3s")
     major, minor, patch, candidate, build = match.groups()
     return int(major), int(minor), int(patch), candidate is None, natural_key(candidate or ""), int(build)
 
@@ -60,7 +62,7 @@ def reasons(node: Node, host: Host, target: str) -> list[str]:
     if host["config_differs"]:
         found.append("its configuration changes")
     elif host["restart_due"]:
-        found.append("its configuration was written, but RKE2 has not been restarted since")
+        found.append("its configuration was written, but its service has not been restarted since")
     if node["maintenance"]:
         found.append(f"an earlier {node['maintenance']} was not finished")
     return found
@@ -112,7 +114,7 @@ def etcd_refusals(nodes: Sequence[Node], target: str) -> list[str]:
     stale = [name for name, version in versions.items() if not etcd_is_clean(version)]
     if not stale:
         return []
-    step = max(ETCD_STEP, *versions.values(), key=version_key)
+    step = max(ETCD_STEP.format(distribution_of(target).revision), *versions.values(), key=version_key)
     return [
         f"etcd on {', '.join(stale)} has to clean up before that of {target} comes, or members that left long ago may "
         f"return and cost the quorum. Go to {step} first, which does it: slipway_rke2.version={step}"
@@ -133,8 +135,9 @@ def version_refusals(nodes: Sequence[Node], touched: set[str], target: str) -> l
     lowest = min((node["version"] for node in servers), key=version_key, default=target)
     if minor(target) - minor(lowest) > 1:
         following = f"v1.{minor(lowest) + 1}"
+        step = ETCD_STEP.format(distribution_of(target).revision)
         # That channel leads to etcd 3.6 already.
-        way = f"version={ETCD_STEP}" if ETCD_STEP.startswith(following) else f"channel={following} (and no version)"
+        way = f"version={step}" if step.startswith(following) else f"channel={following} (and no version)"
         found.append(
             f"the servers run {lowest}, and an upgrade may not leave out a minor on the way to {target}. Go to "
             f"{following} first: slipway_rke2.{way}"
@@ -171,7 +174,8 @@ def cgroup_refusals(nodes: Sequence[Node], hosts: Mapping[str, Host], touched: s
 
 # With RKE2's own values, which count where nothing is said.
 FOR_GOOD = {
-    "cluster-cidr": "10.42.0.0/16", "service-cidr": "10.43.0.0/16", "cluster-domain": "cluster.local", "cni": "canal"
+    "cluster-cidr": "10.42.0.0/16", "service-cidr": "10.43.0.0/16", "cluster-domain": "cluster.local", "cni": "canal",
+    "flannel-backend": "vxlan",
 }  # fmt: skip
 
 
@@ -200,7 +204,7 @@ SHARED = ("audit-policy-file", "pod-security-admission-config-file", "profile")
 def _value(config: Mapping[str, Any], key: str) -> list[str]:
     """What RKE2 makes of it."""
     said = config.get(key, FOR_GOOD.get(key))
-    if KEYS[key].type == "bool":
+    if ALL_KEYS[key].type == "bool":
         return ["true"] if as_bool(said) else []
     if key.endswith("-arg"):
         return [str(item) for item in (said if isinstance(said, list) else [said])] if said else []
@@ -214,7 +218,7 @@ def unlike(running: Mapping[str, Any], wanted: Mapping[str, Any]) -> str:
     """
     changes: list[str] = []
     lasting: list[str] = []
-    for key in KEYS.values():
+    for key in ALL_KEYS.values():
         shared = key.name in SHARED or (key.kind == "server" and not key.name.startswith(OWN))
         old, new = _value(running, key.name), _value(wanted, key.name)
         if shared and key.name not in MANAGED and not key.secret and old != new:
@@ -237,7 +241,7 @@ def ingress_refusals(
     """A cluster from before 1.36 has ingress-nginx without saying so, and loses it. ingress: of rke2_ingress_info."""
     told = [host["declared"] for host in hosts.values() if isinstance(host.get("declared"), Mapping)]
     before = min((minor(node["version"]) for node in nodes if is_server(node)), default=0)
-    if not before < NGINX_BESIDE_MINOR <= minor(target):
+    if not before < NGINX_BESIDE_MINOR <= minor(target) or distribution_of(target) != RKE2:
         return []
     if list(ingress.get("controllers", ())) == ["ingress-nginx"] and ingress["ingresses"]:
         return [
@@ -306,4 +310,4 @@ def upgrade_plan(
         *cgroup_refusals(nodes, hosts, touched, target),
         *health_refusals(nodes, planned, rebooting),
     ]
-    return {"steps": planned, "refusals": refusals}
+    return {"steps": planned, "refusals": list(map(distribution_of(target).reword, refusals))}

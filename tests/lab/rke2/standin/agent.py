@@ -13,6 +13,7 @@ from .balancer import Balancer
 from .kube import Kube
 from .node import CERTIFICATES, Node, notify
 from .remote import Remote, TokenRefused
+from .shell import NAME, SHELL
 from .web import HttpError
 
 
@@ -25,7 +26,7 @@ class Agent(Node):
         if not config.get("server"):
             raise log.Fatal("--server is required")
         super().__init__(config)
-        self.state_file = self.agent_dir / "etc" / "rke2-agent-load-balancer.json"
+        self.state_file = self.agent_dir / "etc" / f"{NAME}-agent-load-balancer.json"
 
     def run(self) -> None:
         self.pod_security_file()
@@ -36,19 +37,19 @@ class Agent(Node):
         default = urlparse(url).hostname or ""
         settings = self.join(url)
         servers = settings["servers"] or self.saved_servers() or [default]
-        supervisor = Balancer("rke2-agent-load-balancer", 6444, 9345, default, "/ping")
-        api = Balancer("rke2-api-server-agent-load-balancer", 6443, 6443, default, "/readyz")
+        supervisor = Balancer(f"{NAME}-agent-load-balancer", 6444, SHELL.register_port, default, "/ping")
+        api = Balancer(f"{NAME}-api-server-agent-load-balancer", 6443, 6443, default, "/readyz")
         for balancer in (supervisor, api):
             balancer.start(servers)
         self.save_servers(servers)
         self.write_kubelet_config("https://127.0.0.1:6443")
-        controller = self.kube_from(self.agent_dir / "client-rke2-controller")
+        controller = self.kube_from(self.agent_dir / f"client-{NAME}-controller")
         self.until(controller_ready(controller), "Waiting for the apiserver to become available")
         self.learn_cluster(settings)
         self.start_node()
         kubelet_client = self.kube_from(self.agent_dir / "client-kubelet")
         self.until(lambda: self.registered(kubelet_client), f"Waiting for node {self.name} to be registered")
-        log.info("rke2 agent is up and running")
+        log.info(f"{NAME} agent is up and running")
         notify("READY=1")
         kured_client = self.kube_from(self.agent_dir / "client-kured", timeout=30)
         threading.Thread(
@@ -65,10 +66,10 @@ class Agent(Node):
         """Ask until a server gives us a configuration and certificates; an agent never gives up."""
         token = tokens.parse(self.config["token"])
         while not self.stopping.is_set():
-            for candidate in [url, *(f"https://{host}:9345" for host in self.saved_servers())]:
+            for candidate in [url, *(f"https://{host}:{SHELL.register_port}" for host in self.saved_servers())]:
                 try:
                     remote = Remote(candidate, token, "node", self.agent_dir / "client-kubelet")
-                    settings = json.loads(remote.raw("GET", "/v1-rke2/config"))
+                    settings = json.loads(remote.raw("GET", f"/v1-{NAME}/config"))
                     self.fetch_certificates(remote)
                     return settings
                 except tokens.TokenError as error:
@@ -82,18 +83,18 @@ class Agent(Node):
 
     def fetch_certificates(self, remote: Remote) -> None:
         headers = {
-            "rke2-Node-Name": self.name,
-            "rke2-Node-Password": self.node_password(),
-            "rke2-Node-IP": self.ip,
+            f"{NAME}-Node-Name": self.name,
+            f"{NAME}-Node-Password": self.node_password(),
+            f"{NAME}-Node-IP": self.ip,
         }
         pki.write(self.agent_dir / "server-ca.crt", remote.ca, 0o644)
-        pki.write(self.agent_dir / "client-ca.crt", remote.raw("GET", "/v1-rke2/client-ca.crt"), 0o644)
+        pki.write(self.agent_dir / "client-ca.crt", remote.raw("GET", f"/v1-{NAME}/client-ca.crt"), 0o644)
         for name in CERTIFICATES:
             key = self.agent_dir / f"{name}.key"
             if not key.exists():
                 pki.new_key(key)
             csr = pki.request(key, f"/CN={name}")
-            pki.write(self.agent_dir / f"{name}.crt", remote.raw("POST", f"/v1-rke2/{name}.crt", csr, headers), 0o644)
+            pki.write(self.agent_dir / f"{name}.crt", remote.raw("POST", f"/v1-{NAME}/{name}.crt", csr, headers), 0o644)
 
     def saved_servers(self) -> list[str]:
         try:

@@ -21,6 +21,7 @@ from . import config as configuration
 from . import kured, log, pki, snapshot, tokens
 from .agent import Agent
 from .server import Server
+from .shell import NAME
 from .version import VERSION
 from .web import HttpError
 
@@ -45,7 +46,7 @@ def load(role: str, argv: Sequence[str]) -> dict[str, Any]:
 
 def run_service(role: str, argv: Sequence[str]) -> None:
     if os.geteuid() != 0:
-        raise log.Fatal(f"rke2 {role} must be run as root")
+        raise log.Fatal(f"{NAME} {role} must be run as root")
     config = load(role, argv)
     log.info(f"Starting rke2 {role} {VERSION} (lab stand-in, see tests/lab/rke2/README.md)")
     if role == "agent":
@@ -62,7 +63,7 @@ def run_service(role: str, argv: Sequence[str]) -> None:
 def local_server(argv: Sequence[str] = ()) -> Server:
     server = Server(load("server", argv))
     if not (server.tls / "client-supervisor.key").exists():
-        raise log.Fatal("this node has no running rke2 server")
+        raise log.Fatal(f"this node has no running {NAME} server")
     return server
 
 
@@ -76,7 +77,7 @@ def warn_of_foreign_keys(known: Callable[[str], object]) -> None:
 def etcd_snapshot(argv: list[str]) -> None:
     actions = {"save", "ls", "list", "l", "delete", "prune"}
     action = argv.pop(0) if argv and argv[0] in actions else "save"
-    parser = argparse.ArgumentParser(prog=f"rke2 etcd-snapshot {action}")
+    parser = argparse.ArgumentParser(prog=f"{NAME} etcd-snapshot {action}")
     parser.add_argument("--name", default="on-demand")
     parser.add_argument("--dir", "--etcd-snapshot-dir", dest="directory")
     parser.add_argument("--snapshot-retention", "--etcd-snapshot-retention", dest="retention")
@@ -133,7 +134,7 @@ def list_snapshots(folder: Path, names: list[str], output: str) -> None:
 
 
 def token(argv: list[str]) -> None:
-    parser = argparse.ArgumentParser(prog="rke2 token")
+    parser = argparse.ArgumentParser(prog=f"{NAME} token")
     sub = parser.add_subparsers(dest="action", required=True)
     create = sub.add_parser("create")
     create.add_argument("--ttl", default="24h0m0s")
@@ -169,7 +170,7 @@ def token(argv: list[str]) -> None:
             "token-secret": match["secret"],
             "usage-bootstrap-authentication": "true",
             "usage-bootstrap-signing": "true",
-            "auth-extra-groups": "system:bootstrappers:rke2:default-node-token",
+            "auth-extra-groups": f"system:bootstrappers:{NAME}:default-node-token",
             "description": options.description,
         }
         if ttl:
@@ -202,7 +203,7 @@ def token(argv: list[str]) -> None:
 
 
 def certificate(argv: list[str]) -> None:
-    parser = argparse.ArgumentParser(prog="rke2 certificate")
+    parser = argparse.ArgumentParser(prog=f"{NAME} certificate")
     parser.add_argument("action", choices=["check"])
     parser.add_argument("--output", "-o", default="text", choices=["text", "table"])
     options = parser.parse_args(argv)
@@ -228,7 +229,7 @@ def main(argv: Sequence[str] | None = None) -> None:
     command = words.pop(0) if words else "--help"
     try:
         if command in ("--version", "-v", "version"):
-            print(f"rke2 version {VERSION} (lab-stand-in)\ngo version go1.19.8")
+            print(f"{NAME} version {VERSION} (lab-stand-in)\ngo version go1.19.8")
         elif command in ("server", "agent"):
             run_service(command, words)
         elif command == "etcd-snapshot":
@@ -238,7 +239,7 @@ def main(argv: Sequence[str] | None = None) -> None:
         elif command == "certificate":
             certificate(words)
         else:
-            print("NAME:\n   rke2 - Rancher Kubernetes Engine 2 (lab stand-in)\n\nCOMMANDS:\n"
+            print(f"NAME:\n   {NAME} - Rancher Kubernetes Engine 2 (lab stand-in)\n\nCOMMANDS:\n"
                   "   server, agent, etcd-snapshot, token, certificate")  # fmt: skip
             raise SystemExit(0 if command in ("--help", "-h", "help") else 3)
     except (OSError, HttpError) as error:

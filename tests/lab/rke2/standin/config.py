@@ -10,24 +10,25 @@ from typing import Any
 import yaml
 
 from . import keys
+from .shell import NAME
 
-CONFIG_FILE = Path("/etc/rancher/rke2/config.yaml")
+CONFIG_FILE = Path(f"/etc/rancher/{NAME}/config.yaml")
 SHORT_NAMES = {"c": "config", "d": "data-dir", "t": "token", "s": "server", "o": "write-kubeconfig", "i": "node-ip"}
 # The real program takes these from its unit's environment files.
 ENVIRONMENT = {
-    "RKE2_TOKEN": "token",
-    "RKE2_TOKEN_FILE": "token-file",
-    "RKE2_URL": "server",
-    "RKE2_AGENT_TOKEN": "agent-token",
-    "RKE2_AGENT_TOKEN_FILE": "agent-token-file",
-    "RKE2_NODE_NAME": "node-name",
-    "RKE2_DATA_DIR": "data-dir",
-    "RKE2_KUBECONFIG_MODE": "write-kubeconfig-mode",
-    "RKE2_DEBUG": "debug",
+    f"{NAME.upper()}_TOKEN": "token",
+    f"{NAME.upper()}_TOKEN_FILE": "token-file",
+    f"{NAME.upper()}_URL": "server",
+    f"{NAME.upper()}_AGENT_TOKEN": "agent-token",
+    f"{NAME.upper()}_AGENT_TOKEN_FILE": "agent-token-file",
+    f"{NAME.upper()}_NODE_NAME": "node-name",
+    f"{NAME.upper()}_DATA_DIR": "data-dir",
+    f"{NAME.upper()}_KUBECONFIG_MODE": "write-kubeconfig-mode",
+    f"{NAME.upper()}_DEBUG": "debug",
 }
 DEFAULTS: dict[str, Any] = {
-    "data-dir": "/var/lib/rancher/rke2",
-    "write-kubeconfig": "/etc/rancher/rke2/rke2.yaml",
+    "data-dir": f"/var/lib/rancher/{NAME}",
+    "write-kubeconfig": f"/etc/rancher/{NAME}/{NAME}.yaml",
     "write-kubeconfig-mode": "0600",
     "cluster-cidr": ["10.42.0.0/16"],
     "service-cidr": ["10.43.0.0/16"],
@@ -126,7 +127,7 @@ def read_files(path: Path) -> list[Mapping[str, Any]]:
 
 def load(role: str, argv: Iterable[str], environ: Mapping[str, str]) -> tuple[dict[str, Any], list[str]]:
     command_line = parse_argv(argv)
-    path = Path(str(command_line.get("config") or environ.get("RKE2_CONFIG_FILE") or CONFIG_FILE))
+    path = Path(str(command_line.get("config") or environ.get(f"{NAME.upper()}_CONFIG_FILE") or CONFIG_FILE))
     config, warnings = select(merge(read_files(path)), role)
     from_environment = {key: environ[name] for name, key in ENVIRONMENT.items() if environ.get(name)}
     given, _ = select({**from_environment, **command_line}, role)

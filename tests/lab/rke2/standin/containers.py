@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 import yaml
 
 from . import log, pki
+from .shell import SHELL
 
 if TYPE_CHECKING:
     from .node import Node
@@ -66,9 +67,10 @@ class Containers:
         self.logs.mkdir(parents=True, exist_ok=True)
         path = f"{Path(self.binary(name)).parent}:{os.environ.get('PATH', '/usr/sbin:/usr/bin:/sbin:/bin')}"
         with (self.logs / f"{name}.log").open("ab") as out:
+            to = None if SHELL.embedded and name == "kubelet" else out
             process = subprocess.Popen(
                 ["setpriv", "--pdeathsig", "KILL", self.binary(name), *argv],
-                stdin=subprocess.DEVNULL, stdout=out, stderr=out, env={**ELECTION, **os.environ, "PATH": path},
+                stdin=subprocess.DEVNULL, stdout=to, stderr=to, env={**ELECTION, **os.environ, "PATH": path},
             )  # fmt: skip
         log.info(f"Running {name}, pid {process.pid}")
         return process

@@ -15,6 +15,7 @@ from urllib.parse import urlparse
 from . import log, tokens
 from .etcd import Etcd, Member
 from .kube import STRATEGIC, Kube, Object, annotations_of, condition, labels
+from .shell import NAME
 from .web import HttpError
 
 if TYPE_CHECKING:
@@ -26,7 +27,7 @@ LEARNER_TICK = float(os.environ.get("STANDIN_LEARNER_TICK", "3"))
 LEARNER_STALL = float(os.environ.get("STANDIN_LEARNER_STALL", "300"))
 
 ROLE_LABELS = {f"node-role.kubernetes.io/{role}": "true" for role in ("control-plane", "etcd")}
-ETCD = "etcd.rke2.cattle.io"
+ETCD = f"etcd.{NAME}.cattle.io"
 FINALIZER = "wrangler.cattle.io/node"
 ETCD_FINALIZER = "wrangler.cattle.io/managed-etcd-controller"
 SYSTEM = "/api/v1/namespaces/kube-system"
@@ -37,7 +38,7 @@ RBAC = "/apis/rbac.authorization.k8s.io/v1"
 
 
 def password_secret(node: str) -> str:
-    return f"{node}.node-password.rke2"
+    return f"{node}.node-password.{NAME}"
 
 
 def hash_password(password: str, salt: bytes) -> str:
@@ -115,7 +116,7 @@ def prepare_cluster(kube: Kube) -> None:
         {"apiGroups": [""], "resources": ["nodes", "endpoints", "pods"], "verbs": ["get", "list", "watch"]},
         {"apiGroups": ["discovery.k8s.io"], "resources": ["endpointslices"], "verbs": ["get", "list", "watch"]},
     ]
-    bind_role(kube, "system:rke2-controller", rules, {"kind": "User", "name": "system:rke2-controller"})
+    bind_role(kube, f"system:{NAME}-controller", rules, {"kind": "User", "name": f"system:{NAME}-controller"})
 
 
 def bind_role(kube: Kube, name: str, rules: list[Object], subject: Object) -> None:
@@ -169,8 +170,8 @@ class Controllers:
         wanted: dict[str, str | None] = {
             f"{ETCD}/node-name": self.member,
             f"{ETCD}/node-address": self.server.ip,
-            "rke2.io/hostname": self.server.name,
-            "rke2.io/internal-ip": self.server.ip,
+            f"{NAME}.io/hostname": self.server.name,
+            f"{NAME}.io/internal-ip": self.server.ip,
         }
         if f"{ETCD}/removed-node-name" in notes:  # an earlier membership's; this one is new
             wanted |= {f"{ETCD}/removed-node-name": None, f"{ETCD}/remove": None}

@@ -14,6 +14,7 @@ import yaml
 
 from . import log, pki
 from .node import IMAGES
+from .shell import NAME
 from .web import HttpError
 
 if TYPE_CHECKING:
@@ -68,6 +69,8 @@ def write_packaged(server: Server, directory: Path) -> None:
     wanted = packaged_charts(
         server.config["cni"], server.config.get("disable") or [], server.config.get("ingress-controller")
     )
+    if NAME == "k3s":  # the network is a part of its program; of its other parts only DNS is here
+        wanted = ["rke2-flannel"] * (server.config.get("flannel-backend") != "none") + ["rke2-coredns"]
     marker = directory / WITH_INGRESS
     extra = yaml.safe_load(marker.read_text())["data"]["folder"] if marker.exists() else ""
     values = {

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""etcd's members through its own JSON gateway, and the rules by which RKE2 joins them."""
+"""etcd's members through its JSON gateway, which only the lab has, and the rules by which RKE2 joins them."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def b64(text: str | bytes) -> str:
 class Etcd(Client):
     def __init__(self, host: str, tls: Path, timeout: float = 5) -> None:
         etcd = tls / "etcd"
-        super().__init__(host, 2379, context(etcd / "server-ca.crt", etcd / "client.crt", etcd / "client.key"), timeout)
+        super().__init__(host, 2382, context(etcd / "server-ca.crt", etcd / "client.crt", etcd / "client.key"), timeout)
 
     def call(self, path: str, **data: object) -> dict:
         return self.json("POST", f"/v3/{path}", data)
@@ -113,6 +113,8 @@ def config_text(name: str, address: str, data_dir: Path, tls: Path, cluster: Seq
             "name": name,
             "data-dir": str(data_dir),
             "listen-client-urls": f"https://127.0.0.1:2379,https://{address}:2379",
+            # So that 2379 speaks gRPC only, as in RKE2 and k3s.
+            "listen-client-http-urls": f"https://127.0.0.1:2382,https://{address}:2382",
             "advertise-client-urls": f"https://{address}:2379",
             "listen-peer-urls": f"https://127.0.0.1:2380,https://{address}:2380",
             "initial-advertise-peer-urls": f"https://{address}:2380",

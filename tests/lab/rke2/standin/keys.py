@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+from .shell import NAME
+
 SERVER_ONLY = frozenset(
     [
         "advertise-address",
@@ -219,6 +221,13 @@ BOOLS = frozenset(
         "with-node-id",
     ]
 )
+
+if NAME == "k3s":
+    BOOLS |= {"cluster-init", "disable-network-policy"}
+    SERVER_ONLY = (SERVER_ONLY | {"cluster-init", "disable-network-policy", "flannel-backend"}) - {
+        "cni", "enable-servicelb", "ingress-controller", "prime"
+    }  # fmt: skip
+    BOTH = (BOTH | {"flannel-iface"}) - {"audit-policy-file", "pod-security-admission-config-file", "profile"}
 
 
 def known(role: str) -> frozenset[str]:

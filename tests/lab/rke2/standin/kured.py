@@ -21,8 +21,10 @@ from zoneinfo import ZoneInfo
 
 from . import log
 from .kube import Kube, Object, annotations_of
+from .shell import NAME, SHELL
 from .web import HttpError
 
+DATA = f"/var/lib/rancher/{NAME}"
 USER = "system:serviceaccount:kube-system:kured"
 LOCK = "weave.works/kured-node-lock"
 DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
@@ -131,7 +133,7 @@ class Kured:
         return True
 
     def kubectl(self, *argv: str) -> int:
-        base = ["/var/lib/rancher/rke2/bin/kubectl", "--kubeconfig", "/var/lib/rancher/rke2/agent/kured.kubeconfig"]
+        base = [f"{DATA}/{SHELL.programs}/kubectl", "--kubeconfig", f"{DATA}/agent/kured.kubeconfig"]
         result = subprocess.run([*base, *argv], capture_output=True, text=True, check=False)
         if result.returncode:
             log.warning(f"kured imitation: kubectl {argv[0]}: {result.stderr.strip()}")

@@ -24,22 +24,13 @@ from . import log, pki
 from .config import CONFIG_FILE
 from .containers import Containers
 from .kube import Kube
+from .shell import NAME, SHELL
 from .version import VERSION
 from .web import HttpError, context
 
 IMAGES = Path("/opt/rke2-images")
-# Of crictl only what the collection asks for: etcd is a process here, no container.
-CRICTL = """#!/bin/sh
-test "$1" = --config && shift 2
-case "$*" in
-    "ps --label=io.kubernetes.container.name=etcd --label=io.kubernetes.pod.namespace=kube-system --quiet")
-        pgrep -ox etcd || true ;;
-    "exec "*" etcdctl "*"--key {data}/server/tls/etcd/server-client.key "*) shift 3; exec {images}/etcdctl "$@" ;;
-    *) echo "crictl is an imitation that knows no '$*'" >&2; exit 1 ;;
-esac
-"""
 # What each node gets from port 9345.
-CERTIFICATES = ("serving-kubelet", "client-kubelet", "client-rke2-controller", "client-kube-proxy", "client-kured")
+CERTIFICATES = ("serving-kubelet", "client-kubelet", f"client-{NAME}-controller", "client-kube-proxy", "client-kured")
 NODE_PASSWORD = Path("/etc/rancher/node/password")
 NODE_ID = Path("/etc/rancher/node/id")
 POD_SECURITY_FILE = CONFIG_FILE.with_name("rke2-pss.yaml")
@@ -155,11 +146,11 @@ class Node:
         return NODE_PASSWORD.read_text().strip()
 
     def binary(self, name: str) -> str:
-        return str(IMAGES / self.version / "bin" / name)
+        return str(IMAGES / self.version.replace("+k3s", "+rke2r") / "bin" / name)
 
     def unpack_runtime(self) -> None:
         """bin/kubectl appears only now, at the first start, from the "image" of this release."""
-        images = IMAGES / self.version / "bin"
+        images = Path(self.binary("kubectl")).parent
         if not (images / "kubectl").exists():
             tag = self.version.replace("+", "-")
             raise log.Fatal(f"failed to extract runtime image rancher/rke2-runtime:{tag}: nothing in {images}")
@@ -168,10 +159,8 @@ class Node:
         link = target / "kubectl"
         if not link.is_symlink():
             link.symlink_to(images / "kubectl")
-        crictl = target / "crictl"
-        crictl.write_text(CRICTL.format(images=images, data=self.data))
-        crictl.chmod(0o755)
-        current = self.data / "bin"
+        current = self.data / SHELL.programs
+        current.parent.mkdir(exist_ok=True)
         if not current.is_symlink() or current.resolve() != target.resolve():
             temporary = self.data / ".bin-new"
             temporary.unlink(missing_ok=True)
@@ -182,8 +171,9 @@ class Node:
         """RKE2 writes it at each start, on agents as well, unless the configuration names another one."""
         if own := self.config.get("pod-security-admission-config-file"):
             return Path(own)
-        pki.write(POD_SECURITY_FILE, yaml.safe_dump(POD_SECURITY))
-        return POD_SECURITY_FILE
+        path = self.agent_dir / POD_SECURITY_FILE.name if SHELL.embedded else POD_SECURITY_FILE
+        pki.write(path, yaml.safe_dump(POD_SECURITY))
+        return path
 
     # ---- waiting
 
@@ -222,7 +212,8 @@ class Node:
         text = kubeconfig(server, a / "server-ca.crt", a / "client-kubelet.crt", a / "client-kubelet.key")
         pki.write(a / "kubelet.kubeconfig", text)
         for name, cert in (
-            ("rke2controller", "client-rke2-controller"), ("kubeproxy", "client-kube-proxy"), ("kured", "client-kured"),
+            (f"{NAME}controller", f"client-{NAME}-controller"), ("kubeproxy", "client-kube-proxy"),
+            ("kured", "client-kured"),
         ):  # fmt: skip
             pki.write(
                 a / f"{name}.kubeconfig", kubeconfig(server, a / "server-ca.crt", a / f"{cert}.crt", a / f"{cert}.key")
@@ -260,11 +251,11 @@ class Node:
 
     def kube_from(self, base: Path, host: str = "127.0.0.1", timeout: float = 10) -> Kube:
         ctx = context(self.agent_dir / "server-ca.crt", base.with_suffix(".crt"), base.with_suffix(".key"))
-        return Kube(host, 6443, ctx, timeout)
+        return Kube(host, SHELL.api_port if self.role == "server" else 6443, ctx, timeout)
 
     def main(self) -> NoReturn:
         def stop(signum: int, _frame: object) -> None:
-            log.info(f"Received signal {signal.Signals(signum).name}, shutting down; static pods go on running")
+            log.info(f"Received signal {signal.Signals(signum).name}, shutting down")
             self.stopping.set()
 
         signal.signal(signal.SIGTERM, stop)
@@ -277,12 +268,12 @@ class Node:
                 self.kubelet.wait()
             self.containers.stop()
             state = subprocess.run(["systemctl", "is-system-running"], capture_output=True, text=True, check=False)
-            if state.stdout.strip() == "stopping":
+            if SHELL.embedded or state.stdout.strip() == "stopping":
                 self.end_with_machine()
         raise SystemExit(0)
 
     def end_with_machine(self) -> None:
-        """The machine is switched off, or reboots."""
+        """The machine is switched off or reboots; or the service ends, where all is a part of it."""
 
     def run(self) -> None:
         raise NotImplementedError

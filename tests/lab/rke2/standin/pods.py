@@ -23,6 +23,7 @@ import yaml
 
 from . import log
 from .pki import write
+from .shell import SHELL
 
 RUN = Path("/run/rke2-standin/pods")
 
@@ -103,7 +104,12 @@ class Pods:
             path.replace(path.with_suffix(".log.1"))
         with path.open("ab") as out:
             pod.process = subprocess.Popen(
-                pod.argv, stdin=subprocess.DEVNULL, stdout=out, stderr=out, start_new_session=True, cwd="/"
+                ["setpriv", "--pdeathsig", "KILL", *pod.argv] if SHELL.embedded else pod.argv,
+                stdin=subprocess.DEVNULL,
+                stdout=out,
+                stderr=out,
+                start_new_session=True,
+                cwd="/",
             )
         pid = pod.process.pid
         record = {"pid": pid, "ticks": start_ticks(pid), "digest": pod.digest, "argv": pod.argv}

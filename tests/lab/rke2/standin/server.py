@@ -9,6 +9,7 @@ import os
 import secrets
 import threading
 import time
+from http.client import HTTPSConnection
 from pathlib import Path
 from typing import Any
 
@@ -18,8 +19,9 @@ from .kube import Kube, condition
 from .node import CERTIFICATES, Node, kubeconfig, notify
 from .pods import Pods
 from .remote import Remote, TokenRefused
+from .shell import NAME, SHELL
 from .supervisor import PORT, Refusal, Request, Supervisor
-from .web import HttpError
+from .web import HttpError, context
 
 # What a joining server takes over: all certificate authorities and keys that must be the same everywhere.
 SHARED_FILES = [
@@ -31,12 +33,15 @@ SHARED_FILES = [
 # Must be equal on all servers, else "critical configuration value mismatch".
 CRITICAL = (
     "agent-token", "cluster-cidr", "cluster-dns", "cluster-domain", "disable-cloud-controller", "disable-kube-proxy",
-    "egress-selector-mode", "service-cidr",
+    "egress-selector-mode", "flannel-backend", "service-cidr",
 )  # fmt: skip
 
 
+# Seconds until a program of Kubernetes ends that can't renew its lease.
+LEASE = 10
 # Seconds between a Ready node and a service that is up.
 LATE = float(os.environ.get("STANDIN_LATE", "2"))
+OWN_API = f"https://127.0.0.1:{SHELL.api_port}"
 HELM_JOB = "docker.io/rancher/klipper-helm:lab"
 
 
@@ -62,7 +67,11 @@ class Server(Node):
         self.tls = self.server_dir / "tls"
         self.cred = self.server_dir / "cred"
         self.db = self.server_dir / "db"
-        self.etcd_dir = self.db / "etcd"
+        # No kine here: what stands for SQLite is an etcd in another folder, of which the cluster is told nothing.
+        self.sqlite = self.db / "state.db"
+        wants_etcd = any(config.get(key) for key in ("cluster-init", "server", "cluster-reset"))
+        self.on_sqlite = SHELL.has_sqlite and not wants_etcd and not (self.db / "etcd/member").exists()
+        self.etcd_dir = self.db / ("kine" if self.on_sqlite else "etcd")
         self.pods = Pods(self.data)
         self.local = None  # type: Etcd | None
         self.secret = ""
@@ -90,6 +99,15 @@ class Server(Node):
             log.warning("tombstone file has been detected, removing data dir to rejoin the cluster")
             self.etcd_dir.rename(self.db / f"etcd-old-{int(time.time())}")
             self.pods.log_file("etcd").unlink(missing_ok=True)  # its last words are about the old membership
+
+    def choose_datastore(self) -> None:
+        """k3s pkg/cluster/managed.go, and migrateFromSQLite in pkg/etcd/etcd.go."""
+        if self.on_sqlite:
+            pki.write(self.sqlite, "")
+        elif self.sqlite.exists() and not self.config.get("server"):
+            log.info("Migrating content from sqlite to etcd")
+            (self.db / "kine").rename(self.etcd_dir)
+            self.sqlite.rename(f"{self.sqlite}.migrated")
 
     def take_token(self) -> None:
         """The configured token, else the one of an earlier start, else a new one."""
@@ -138,7 +156,7 @@ class Server(Node):
     def make_authorities(self) -> None:
         stamp = int(time.time())
         for name in ("server-ca", "client-ca", "request-header-ca"):
-            pki.make_ca(self.tls / name, f"rke2-{name}@{stamp}")
+            pki.make_ca(self.tls / name, f"{NAME}-{name}@{stamp}")
         for name in ("peer-ca", "server-ca"):
             pki.make_ca(self.tls / "etcd" / name, f"etcd-{name}@{stamp}")
         if not (self.tls / "service.key").exists():
@@ -172,10 +190,10 @@ class Server(Node):
         both = "serverAuth,clientAuth"
         leaf = pki.leaf
         leaf(t / "serving-kube-apiserver", t / "server-ca", "/CN=kube-apiserver", "serverAuth", names)
-        leaf(t / "serving-supervisor", t / "server-ca", "/O=rke2/CN=rke2", "serverAuth", names)
+        leaf(t / "serving-supervisor", t / "server-ca", f"/O={NAME}/CN={NAME}", "serverAuth", names)
         for name, common, groups in (
             ("client-admin", "system:admin", ["system:masters"]),
-            ("client-supervisor", "system:rke2-supervisor", ["system:masters"]),
+            ("client-supervisor", f"system:{NAME}-supervisor", ["system:masters"]),
             ("client-kube-apiserver", "system:apiserver", ["system:masters"]),
             ("client-controller", "system:kube-controller-manager", []),
             ("client-scheduler", "system:kube-scheduler", []),
@@ -192,7 +210,7 @@ class Server(Node):
         t = self.tls
         for name, cert in (("controller", "client-controller"), ("scheduler", "client-scheduler"),
                            ("admin", "client-admin"), ("supervisor", "client-supervisor")):  # fmt: skip
-            text = kubeconfig("https://127.0.0.1:6443", t / "server-ca.crt", t / f"{cert}.crt", t / f"{cert}.key")
+            text = kubeconfig(OWN_API, t / "server-ca.crt", t / f"{cert}.crt", t / f"{cert}.key")
             pki.write(self.cred / f"{name}.kubeconfig", text)
         admin = kubeconfig(
             "https://127.0.0.1:6443", t / "server-ca.crt", t / "client-admin.crt", t / "client-admin.key", embed=True
@@ -216,7 +234,7 @@ class Server(Node):
         """Everything shared comes from `server:`; leftovers of another cluster on disk are never overwritten."""
         remote = self.remote()
         try:
-            data = json.loads(remote.raw("GET", "/v1-rke2/server-bootstrap"))
+            data = json.loads(remote.raw("GET", f"/v1-{NAME}/server-bootstrap"))
         except TokenRefused as error:
             raise log.Fatal(f"starting kubernetes: preparing server: bootstrap: {error}") from None
         except (OSError, HttpError) as error:
@@ -261,6 +279,8 @@ class Server(Node):
     def db_info(self, _request: Request) -> dict[str, Any]:
         # Older releases answered with their own one-member list and a joiner that was balanced to
         # itself could never recover; since 1.27.13 this is an error and the joiner tries again.
+        if self.on_sqlite:
+            raise Refusal(401, "etcd disabled")
         if not self.joined or self.local is None:
             raise Refusal(500, "etcd is not ready on this server: it has not joined the cluster yet")
         members = self.local.members()
@@ -347,7 +367,7 @@ class Server(Node):
             "--requestheader-extra-headers-prefix=X-Remote-Extra-",
             "--requestheader-group-headers=X-Remote-Group",
             "--requestheader-username-headers=X-Remote-User",
-            "--secure-port=6443",
+            f"--secure-port={SHELL.api_port}",
             f"--service-account-issuer=https://kubernetes.default.svc.{self.config['cluster-domain']}",
             f"--service-account-key-file={t}/service.key",
             f"--service-account-signing-key-file={t}/service.key",
@@ -419,37 +439,60 @@ class Server(Node):
         if self.gone:
             return
         self.gone = True
+        if SHELL.embedded:
+            # It loses its leases without its etcd, and ends. systemd starts it again, and then it joins anew.
+            threading.Timer(LEASE, os._exit, [1]).start()
         self.joined = self.api_up = False
         self.containers.end("helm-controller")
         for name in ("kube-scheduler", "kube-controller-manager", "kube-apiserver", "etcd"):
             self.pods.remove(name)
         pki.write(self.etcd_dir / "tombstone", "")
-        log.warning("this node has been removed from the cluster, please restart rke2 to rejoin the cluster")
+        log.warning(f"this node has been removed from the cluster, please restart {NAME} to rejoin the cluster")
 
-    # ---- port 9345
+    # ---- the supervisor
 
     def open_supervisor(self) -> None:
         s = self.supervisor
         s.secrets = self.basic_users
         s.bootstrap_token = self.bootstrap_token_valid
+        s.api = self.ask_api if SHELL.api_port != 6443 else None
         s.route("GET", "/ping", None, lambda _r: b"pong")
         s.route("HEAD", "/ping", None, lambda _r: b"pong")
         s.route("GET", "/cacerts", None, lambda _r: (self.tls / "server-ca.crt").read_bytes())
-        s.route("GET", "/v1-rke2/readyz", "agent", self.readyz)
-        s.route("GET", "/v1-rke2/config", "agent", self.agent_config)
-        s.route("GET", "/v1-rke2/apiservers", "agent", lambda _r: [f"{a}:6443" for a in self.api_addresses()])
-        s.route("GET", "/v1-rke2/client-ca.crt", "agent", lambda _r: (self.tls / "client-ca.crt").read_bytes())
-        s.route("GET", "/v1-rke2/server-ca.crt", "agent", lambda _r: (self.tls / "server-ca.crt").read_bytes())
-        s.route("GET", "/v1-rke2/server-bootstrap", "server", self.bootstrap_data)
+        s.route("GET", f"/v1-{NAME}/readyz", "agent", self.readyz)
+        s.route("GET", f"/v1-{NAME}/config", "agent", self.agent_config)
+        s.route("GET", f"/v1-{NAME}/apiservers", "agent", lambda _r: [f"{a}:6443" for a in self.api_addresses()])
+        s.route("GET", f"/v1-{NAME}/client-ca.crt", "agent", lambda _r: (self.tls / "client-ca.crt").read_bytes())
+        s.route("GET", f"/v1-{NAME}/server-ca.crt", "agent", lambda _r: (self.tls / "server-ca.crt").read_bytes())
+        s.route("GET", f"/v1-{NAME}/server-bootstrap", "server", self.bootstrap_data)
         s.route("GET", "/db/info", "server", self.db_info)
         for name in CERTIFICATES:
-            s.route("POST", f"/v1-rke2/{name}.crt", "agent", self.certificate_route(name))
+            s.route("POST", f"/v1-{NAME}/{name}.crt", "agent", self.certificate_route(name))
         server = s.serve(
             "0.0.0.0", str(self.tls / "serving-supervisor.crt"), str(self.tls / "serving-supervisor.key"),
             str(self.tls / "client-ca.crt"),
         )  # fmt: skip
         threading.Thread(target=server.serve_forever, name="supervisor", daemon=True).start()
-        log.info(f"Running rke2 supervisor at 0.0.0.0:{PORT}")
+        log.info(f"Running {NAME} supervisor at 0.0.0.0:{PORT}")
+
+    def ask_api(self, method: str, path: str, headers: Any, body: bytes, certificate: dict | None) -> tuple[int, bytes]:
+        """Pass a request on to the API server, in the name of who has sent it."""
+        subject = [pair for part in (certificate or {}).get("subject", ()) for pair in part]
+        keys = [self.tls / f"client-auth-proxy.{end}" for end in ("crt", "key")] if subject else []
+        connection = HTTPSConnection("127.0.0.1", SHELL.api_port, context=context(self.tls / "server-ca.crt", *keys))
+        told = [(f"X-Remote-{'User' if key == 'commonName' else 'Group'}", value) for key, value in subject]
+        told += [(key, headers[key]) for key in ("Authorization", "Content-Type") if key in headers]
+        try:
+            connection.putrequest(method, path)
+            for key, value in [*told, ("Content-Length", len(body))]:
+                connection.putheader(key, value)
+            connection.endheaders(body)
+            answer = connection.getresponse()
+            return answer.status, answer.read()
+        except OSError:
+            raise Refusal(503, "apiserver not ready") from None
+        finally:
+            connection.close()
 
     def readyz(self, _request: Request) -> bytes:
         if not self.api_up:
@@ -477,9 +520,9 @@ class Server(Node):
 
     def certificate_route(self, kind: str):  # type: ignore[no-untyped-def]
         def route(request: Request) -> bytes:
-            name = request.headers.get("rke2-Node-Name") or ""
-            password = request.headers.get("rke2-Node-Password") or ""
-            address = request.headers.get("rke2-Node-IP") or ""
+            name = request.headers.get(f"{NAME}-Node-Name") or ""
+            password = request.headers.get(f"{NAME}-Node-Password") or ""
+            address = request.headers.get(f"{NAME}-Node-IP") or ""
             if not name or not password:
                 raise Refusal(400, "node name or password not set")
             self.check_password(name, password)
@@ -507,7 +550,7 @@ class Server(Node):
             subj, usage, ca, sans = pki.subject(f"system:node:{name}", ["system:nodes"]), "clientAuth", "client-ca", []
         elif kind == "serving-kubelet":
             subj, usage, ca, sans = f"/CN={name}", "serverAuth", "server-ca", [name, "localhost", "127.0.0.1", address]
-        elif kind in ("client-rke2-controller", "client-kube-proxy"):
+        elif kind in (f"client-{NAME}-controller", "client-kube-proxy"):
             subj, usage, ca, sans = f"/CN=system:{kind.removeprefix('client-')}", "clientAuth", "client-ca", []
         else:  # the imitation of kured has no pod whose service account it could use
             subj, usage, ca, sans = f"/CN={kured.USER}", "clientAuth", "client-ca", []
@@ -517,11 +560,9 @@ class Server(Node):
 
     def admin(self) -> Kube:
         if not hasattr(self, "_admin"):
-            from .web import context
-
             t = self.tls
             ctx = context(t / "server-ca.crt", t / "client-supervisor.crt", t / "client-supervisor.key")
-            self._admin = Kube("127.0.0.1", 6443, ctx, 10)
+            self._admin = Kube("127.0.0.1", SHELL.api_port, ctx, 10)
         return self._admin
 
     def own_certificates(self) -> bool:
@@ -561,6 +602,7 @@ class Server(Node):
         self.check_labels()
         self.unpack_runtime()
         self.containers.start_containerd()
+        self.choose_datastore()
         self.honour_tombstone()
         joining = bool(self.config.get("server")) and not self.initialized
         if self.config.get("server") and self.initialized:
@@ -583,7 +625,7 @@ class Server(Node):
         self.start_controllers()
         controllers.prepare_cluster(self.admin())
         self.until(self.own_certificates, "Waiting for this node's certificates", 5)
-        self.write_kubelet_config("https://127.0.0.1:6443")  # a server's kubelet uses its own API server
+        self.write_kubelet_config(OWN_API)  # a server's kubelet uses its own API server
         self.learn_cluster(self.cluster_settings())
         self.start_node()
         self.until(lambda: self.registered(self.admin()), f"Waiting for node {self.name} to be registered", 0.2)
@@ -594,7 +636,7 @@ class Server(Node):
         self.until(lambda: self.ready() or time.monotonic() > deadline, f"Waiting for node {self.name}", 0.5)
         late = time.monotonic() + LATE
         self.until(lambda: time.monotonic() > late, "Waiting for static pods", 0.5)
-        log.info("rke2 is up and running")
+        log.info(f"{NAME} is up and running")
         notify("READY=1")
         self.watch_for_ever()
 
@@ -626,6 +668,8 @@ class Server(Node):
             "snapshots": (snapshot.run_schedule, (self,)),
             "kured": (kured.run, (kube, self.name, self.stopping)),
         }
+        for name in ("controllers", "snapshots") if self.on_sqlite else ():
+            del threads[name]
         for name, (function, arguments) in threads.items():
             threading.Thread(target=function, args=arguments, name=name, daemon=True).start()
 

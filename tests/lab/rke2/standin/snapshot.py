@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any
 from . import log, pki, tokens
 from .etcd import Etcd, new_member_name
 from .pods import Pods
+from .shell import SHELL
 from .web import Client, HttpError
 
 if TYPE_CHECKING:
@@ -161,8 +162,8 @@ def reset(server: Server) -> None:
             f" {flag}"
         )
     with socket.socket() as probe:
-        if probe.connect_ex(("127.0.0.1", 9345)) == 0:
-            raise log.Fatal("starting kubernetes: listen tcp 0.0.0.0:9345: bind: address already in use")
+        if probe.connect_ex(("127.0.0.1", SHELL.register_port)) == 0:
+            raise log.Fatal(f"starting kubernetes: listen tcp :{SHELL.register_port}: bind: address already in use")
     if not snapshot_path and not server.initialized:
         raise log.Fatal("starting kubernetes: cluster-reset is not supported on a server without etcd data")
     server.unpack_runtime()

@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Port 9345: where nodes register. It opens before the server has joined and says so only to those
+"""The supervisor: where nodes register. It opens before the server has joined and says so only to those
 who ask with credentials."""
 
 from __future__ import annotations
 
 import base64
 import binascii
+import contextlib
 import hmac
 import json
+import re
+import select
 import socket
 import ssl
 from collections.abc import Callable
@@ -16,8 +19,11 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
 from . import log
+from .shell import SHELL
 
-PORT = 9345
+PORT = SHELL.register_port
+# Offered by programs in Go, in the extension ALPN of their first packet.
+HTTP2 = re.compile(rb"\x00\x10\x00.\x00.\x02h2", re.DOTALL)
 
 
 class Refusal(Exception):
@@ -42,6 +48,16 @@ class Request:
 Route = Callable[[Request], "bytes | dict[str, Any] | list[str]"]
 
 
+def pass_through(client: socket.socket, server: socket.socket) -> None:
+    """Copy bytes both ways, until one of the two ends."""
+    with server, contextlib.suppress(OSError):
+        for each in (client, server):
+            each.settimeout(None)
+            each.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        while data := (ready := select.select([client, server], [], [])[0][0]).recv(65536):
+            (server if ready is client else client).sendall(data)
+
+
 class Supervisor:
     """Routes are (method, path) -> (role needed or None, function)."""
 
@@ -49,6 +65,8 @@ class Supervisor:
         self.routes: dict[tuple[str, str], tuple[str | None, Route]] = {}
         self.secrets: Callable[[], dict[str, tuple[str, frozenset[str]]]] = dict
         self.bootstrap_token: Callable[[str, str], bool] = lambda _id, _secret: False
+        # k3s serves the API on the same port: (method, path, headers, body, the caller's certificate) -> status, body
+        self.api: Callable[..., tuple[int, bytes]] | None = None
 
     def route(self, method: str, path: str, role: str | None, function: Route) -> None:
         self.routes[method, path] = (role, function)
@@ -73,7 +91,9 @@ class Supervisor:
 
     def answer(self, method: str, path: str, headers: Any, body: bytes, certificate: dict | None) -> tuple[int, bytes]:
         try:
-            entry = self.routes.get((method, path))
+            entry = self.routes.get((method, path.split("?")[0]))
+            if entry is None and self.api:
+                return self.api(method, path, headers, body, certificate)
             if entry is None:
                 raise Refusal(404, "404 page not found")
             role, function = entry
@@ -106,7 +126,7 @@ class Supervisor:
                 length = int(self.headers.get("Content-Length") or 0)
                 body = self.rfile.read(min(length, 1 << 20))
                 peer = self.connection.getpeercert()  # type: ignore[attr-defined]
-                status, data = supervisor.answer(self.command, self.path.split("?")[0], self.headers, body, peer)
+                status, data = supervisor.answer(self.command, self.path, self.headers, body, peer)
                 self.send_response(status)
                 self.send_header("Content-Type", "text/plain")
                 self.send_header("Content-Length", str(len(data)))
@@ -114,7 +134,7 @@ class Supervisor:
                 if self.command != "HEAD":
                     self.wfile.write(data)
 
-            do_GET = do_POST = do_HEAD = do_PUT = do_OPTIONS = do
+            do_GET = do_POST = do_HEAD = do_PUT = do_PATCH = do_DELETE = do_OPTIONS = do
 
             def log_message(self, format: str, *args: Any) -> None:
                 log.debug(f"supervisor: {self.client_address[0]} {format % args}")
@@ -127,6 +147,11 @@ class Supervisor:
                 # The handshake happens in the connection's own thread: a client that is slow or only opens the
                 # port (a TCP health check) must not stop the others. Its line in the log is rke2#825.
                 request.settimeout(30)
+                # The API server can't be a part of this program, so who speaks HTTP/2 is handed on to it, TLS and all.
+                with contextlib.suppress(OSError):
+                    if supervisor.api and HTTP2.search(request.recv(4096, socket.MSG_PEEK)):
+                        pass_through(request, socket.create_connection(("127.0.0.1", SHELL.api_port)))
+                        return
                 try:
                     secure = context.wrap_socket(request, server_side=True)
                 except (OSError, ValueError) as error:

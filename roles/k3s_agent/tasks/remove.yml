@@ -1,0 +1,4 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Take the agent out of the cluster
+  ansible.builtin.import_role: {name: slipway.cluster.rke2_agent, tasks_from: remove}
