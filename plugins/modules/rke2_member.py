@@ -46,6 +46,7 @@ error:
 """
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.slipway.cluster.plugins.module_utils._common.distribution import DISTRIBUTIONS
 from ansible_collections.slipway.cluster.plugins.module_utils._common.module import run
 from ansible_collections.slipway.cluster.plugins.module_utils._common.options import flag, option
 from ansible_collections.slipway.cluster.plugins.module_utils._node import member
@@ -59,7 +60,7 @@ OPTIONS = {
     ),
     "unit": option(
         "Unit on this machine whose journal explains a failure, and ends the wait early when there is no hope.",
-        choices=["rke2-server", "rke2-agent"],
+        choices=[unit for each in DISTRIBUTIONS.values() for unit in each.units.values()],
     ),
     "wait_for": option(
         "V(service) O(unit) is active, V(api) this machine's API server is ready, V(ready) the node is, V(voter) it "

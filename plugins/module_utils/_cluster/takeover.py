@@ -9,6 +9,7 @@ from typing import Any
 from .._common.distribution import K3S
 from .._common.values import Problem, grouped, problem
 from .._node import configuration, host
+from .._node.takeover import sum_up
 from .hosts import certificate_names
 from .spec.normal import Spec
 from .spec.rke2_config import MANAGED
@@ -20,6 +21,9 @@ TAKING_OVER = "taking_over"
 # What the roles write anew, and what only counts when a node registers.
 IGNORED = {"agent-token", "agent-token-file", "cluster-init", "node-label", "node-name", "node-taint", "server"}
 IGNORED |= {"token", "token-file", "tls-san"}
+# The way out for keys that can't be declared. Without most of them a node would lose its data, name or address.
+MOVABLE = dict.fromkeys(("bind-address", "write-kubeconfig"), "take it out there, and restart k3s")
+NO_WAY = "leave it as it is: such a cluster can't be taken over"
 TO_ETCD = (
     f"copy {K3S.data_dir}/server/db to a safe place, write cluster-init: true into {K3S.config_dir}/config.yaml, and"
     " run systemctl restart k3s there. k3s then moves its data to etcd, for good; pods go on meanwhile"
@@ -60,17 +64,23 @@ def _differences(name: str, machine: Mapping[str, Any], spec: Spec) -> Iterator[
         yield f"its node is called {found['node']}", "call it so in the inventory"
     if found["has_sqlite"]:
         yield "it keeps the cluster in SQLite, which no other server can join and no snapshot saves", TO_ETCD
-    if found["registries"] and not registries(spec):
-        yield f"it has {K3S.config_dir}/registries.yaml", "say the same in slipway_k3s.registries"
+    for file in found["unread"]:
+        yield f"its {file} is not read", f"put the keys into {K3S.config_dir}/config.yaml, each at the start of a line"
+    if found["registries"] != sum_up(configuration.to_yaml(registries(spec))):
+        yield f"its {K3S.config_dir}/registries.yaml is not as declared", "say the same in slipway_k3s.registries"
     config = settings(spec, role, f"inventory_{role}", name).config()
     desired, current = host.settings([configuration.to_yaml(config)]), dict(found["settings"])
-    # Unless it is told, a node takes the address of its default route.
-    address = current.pop("node-ip", machine["address"] if machine["way_out"] else "the address of its default route")
+    # Unless it is told, a node takes the address of flannel's card, else of its default route.
+    card = current.get("flannel-iface")
+    own = [each["address"] for each in machine["addresses"] if (each["interface"] == card if card else each["way_out"])]
+    address = current.pop("node-ip", next(iter(own), "no address"))
+    harmless = {"data-dir": K3S.data_dir, "write-kubeconfig": K3S.kubeconfig, "advertise-address": address}
+    current = {key: value for key, value in current.items() if value != harmless.get(key)}
     if address != node_ip(machine, spec):
         yield f"its node has {address}, and {node_ip(machine, spec)} is planned", "set its slipway_address"
     for key in sorted({*desired.keys() - MANAGED.keys(), *current} - IGNORED):
         if key in MANAGED or current.get(key) == "(secret)":
-            yield f"{key} is {current.get(key)} there, which can't be declared", "take it out there, and restart k3s"
+            yield f"{key} is {current.get(key)} there, which can't be declared", MOVABLE.get(key, NO_WAY)
         elif sorted(desired.get(key, "").split(",")) != sorted(current.get(key, "").split(",")):
             words = f"{key} is {current.get(key, 'not set')} there, and {desired.get(key, 'not')} declared"
             yield words, f"make slipway_k3s.{role}_config, or its slipway_k3s_config, say what it runs with"

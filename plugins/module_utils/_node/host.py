@@ -202,7 +202,8 @@ def config_texts(directory: Path) -> list[str]:
 
 # What can't change in a cluster that runs, nor between a snapshot and the servers that go on with it.
 LASTING = (
-    "cluster-cidr", "cluster-dns", "cluster-domain", "cni", "egress-selector-mode", "flannel-backend", "service-cidr"
+    "cluster-cidr", "cluster-dns", "cluster-domain", "cni", "egress-selector-mode", "flannel-backend",
+    "secrets-encryption", "service-cidr",
 )  # fmt: skip
 
 

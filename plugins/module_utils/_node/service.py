@@ -129,6 +129,10 @@ class Service(Machine):
     def rename(self, wanted: Mapping[str, str]) -> bool:
         """Give the certificate other names, which can't wait for the next upgrade as the rest does."""
         old = host.read(self.path(self.config_file))
+        if not old.startswith(host.MARK.decode()):  # somebody else's, in whatever form
+            names = configuration.to_yaml({"tls-san+": configuration.server_names(self.options)})
+            self.write_private(f"{self.folder}/{takeover.NAMES}", configuration.first_line(self.options) + names)
+            return True
         new = configuration.with_names(old, configuration.server_names(self.options))
         # Of the files beside it nothing changes.
         before = configuration.checksum({**wanted, self.config_file: old}) == self.machine["config"]["sha256"]
@@ -167,8 +171,10 @@ class Service(Machine):
 
         The unit has no start timeout. Waiting for it has a deadline, and explains.
         """
-        if not (self.state["running"] and self.state["enabled"]):
+        is_up = self.state["running"] and self.state["enabled"]
+        if restart or not is_up:
             self.call("systemctl", "daemon-reload")
+        if not is_up:
             self.call("systemctl", "enable", self.unit_name)
             self.call("systemctl", "--no-block", "start", self.unit_name)
         if restart:

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 import socket
 from pathlib import Path
 from typing import Any
@@ -12,6 +13,14 @@ from . import configuration, host, installer
 from .settings import Machine
 
 HIDDEN = ("token", "agent-token", *configuration.SECRET)
+# Further names for the certificate, while config.yaml is not ours.
+NAMES = "config.yaml.d/60-slipway-names.yaml"
+
+
+def sum_up(text: str) -> str:
+    """A checksum of the words in YAML, whatever their order and quoting; empty without any."""
+    words = sorted(re.findall(r"[^\s:,{}\[\]'\"-]+", re.sub(r"(^|\s)#.*|\\", "", text)))
+    return host.digest(" ".join(words)) if words else ""
 
 
 def _find_unit(machine: Machine) -> tuple[str, str, dict[str, str]]:
@@ -30,7 +39,11 @@ def describe(machine: Machine) -> dict[str, Any]:
     unit, role, settings = _find_unit(machine)
     if not unit or host.find_distribution() != K3S:
         return {}
-    found = host.describe(machine.run)
+    found, folder = host.describe(machine.run), machine.path(K3S.config_dir)
+    config = host.read(folder / "config.yaml")
+    # Drop-ins would go before our config.yaml for ever; and keys are only found at the beginning of a line.
+    unread = [path.name for path in folder.glob("config.yaml.d/*.y*ml") if "slipway" not in path.name]
+    unread += ["config.yaml"] if sum_up(config) and not host.settings([config]) else []
     return {
         "version": found["version"],
         "unit": unit,
@@ -38,7 +51,8 @@ def describe(machine: Machine) -> dict[str, Any]:
         "runs": host.show_units(machine.run, [unit])[unit]["active"] == "active",
         "node": (settings.get("node-name") or socket.gethostname()).lower(),
         "settings": {key: "(secret)" if key in HIDDEN else value for key, value in settings.items()},
-        "registries": bool(host.settings([machine.read(f"{K3S.config_dir}/registries.yaml")])),
+        "unread": unread,
+        "registries": sum_up(host.read(folder / "registries.yaml")),
         "has_sqlite": not found["etcd_data"] and machine.path(f"{K3S.data_dir}/server/db/state.db").exists(),
         "authority": host.digest(machine.read(f"{K3S.data_dir}/agent/server-ca.crt")),
     }
@@ -63,7 +77,9 @@ def drop_foreign_settings(machine: Machine, distribution: Distribution, unit: st
     folder, count = machine.path(str(installer.UNITS)), len(machine.changes)
     for path in installer.list_files(unit, folder) if installer.read_arguments(unit, folder) else ():
         name = f"/{path.relative_to(machine.root)}"
-        machine.write(name, installer.strip_settings(machine.read(name)), None, secret=True)
-    if len(machine.changes) > count:
-        machine.do("read the units again", "systemctl", "daemon-reload")
+        kept = installer.strip_settings(machine.read(name))
+        if kept != machine.read(name):
+            # Never empty: once it is uninstalled, an empty one would count as untouched, and get its token back.
+            machine.write(name, f"# The settings are in config.yaml.\n{kept}", None, secret=True)
+    machine.write(f"{distribution.config_dir}/{NAMES}", None)
     return len(machine.changes) > count

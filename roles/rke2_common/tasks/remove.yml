@@ -90,6 +90,16 @@
           -e slipway_accept_pod_loss=true they are deleted without asking their budgets, data in their emptyDir volumes is gone,
           and pods that no controller owns don't come back.
 
+# k3s may end without its etcd, and is started again. It would join anew then, if it knew where.
+- name: Make it forget where to join
+  ansible.builtin.command:
+    argv: [find, /etc/rancher, -name, 50-slipway.yaml, -exec, sed, --in-place, "/^server:/d", "{}", +]
+    removes: /etc/rancher
+  timeout: 60
+  ignore_errors: true # noqa: ignore-errors
+  ignore_unreachable: true
+  when: rke2_common_is_server and rke2_common_uninstall and __rke2_common_record.ready | default(false)
+
 - name: Take it out of etcd
   slipway.cluster.rke2_member:
     node: "{{ rke2_common_node_name }}"

@@ -31,7 +31,7 @@
       loop:
         - "lib/systemd/system/{{ __rke2_common_look.distribution.units.server }}.service"
         - "lib/systemd/system/{{ __rke2_common_look.distribution.units.agent }}.service"
-        - "bin/{{ __rke2_common_look.distribution.binary }}-uninstall.sh"
+        - "bin/{{ __rke2_common_look.distribution.name }}-uninstall.sh"
 
     - name: Put the units where systemd finds them
       ansible.builtin.copy:

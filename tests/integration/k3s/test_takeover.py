@@ -113,6 +113,7 @@ def test_the_next_site_and_an_upgrade_make_it_a_cluster_like_any_other(home):
     home.run("destroy", confirm="home")
     for name in NODES:
         assert home.lab.on(name, "ls /usr/local/bin; ls /etc/systemd/system | grep k3s; true") == ""
+        assert home.lab.on(name, f"sudo grep -rls {TOKEN} /etc /var/lib/slipway; true") == ""
 
 
 def test_the_roles_work_alone(home):

@@ -101,7 +101,7 @@ def test_a_reset_of_a_killed_run_that_ends_late_takes_nothing_from_the_next(tmp_
         assert arguments[3].exists()
         return reset.SUCCESS
 
-    monkeypatch.setattr(host, "describe", lambda *_arguments: MACHINE)
+    monkeypatch.setattr(host, "describe", lambda _run, data_dir: {**MACHINE, "data_dir": data_dir})
     monkeypatch.setattr(reset, "refusals", lambda *_arguments: [])
     monkeypatch.setattr(reset, "reset", at_work)
     assert rke2_cluster_reset.reset_cluster(module)["confirmation"] == reset.SUCCESS

@@ -6,10 +6,11 @@ from __future__ import annotations
 import pytest
 from ansible_collections.slipway.cluster.plugins.module_utils._cluster.spec.normal import normalise
 from ansible_collections.slipway.cluster.plugins.module_utils._cluster.takeover import takeover_errors
-from ansible_collections.slipway.cluster.plugins.module_utils._node import host, installer
+from ansible_collections.slipway.cluster.plugins.module_utils._node import host, installer, takeover
 
 VERSION = "v1.35.7+k3s1"
 NODES = (("s1", "server", "k3s", "192.0.2.21"), ("a1", "agent", "k3s-agent", "192.0.2.41"))
+SECOND_CARD = {"address": "198.51.100.4", "interface": "eth1", "way_out": False}
 COMMANDS = {
     "installer": "/usr/local/bin/k3s \\\n    server \\\n\t'--disable' \\\n\t'traefik' \\\n\t'--disable=servicelb' \\\n"
     "\t'--cluster-init' \\\n\t'-o' \\\n\t'/srv/k' \\\n",
@@ -34,10 +35,11 @@ def test_settings_are_read_from_a_unit_and_taken_out(tmp_path, command):
 
 
 def errors(declared=None, role="agent", **found) -> str:
-    usual = {"version": VERSION, "runs": True, "settings": {}, "registries": False, "has_sqlite": False}
+    usual = {"version": VERSION, "runs": True, "settings": {}, "unread": [], "registries": "", "has_sqlite": False}
     machines = {
         name: {
             "role": kind, "address": address, "prefix": 24, "way_out": True, "claim": {}, "occupants": [],
+            "addresses": [{"address": address, "interface": "eth0", "way_out": True}, SECOND_CARD],
             "k3s": {**usual, "authority": "a", "node": name, "role": kind, "unit": unit},
         }
         for name, kind, unit, address in NODES
@@ -49,7 +51,10 @@ def errors(declared=None, role="agent", **found) -> str:
 
 
 def test_what_runs_as_declared_is_taken():
-    assert errors() == ""
+    assert errors() == errors(settings={"data-dir": "/var/lib/rancher/k3s"}) == ""
+    theirs = '# Ours\nmirrors:\n  "docker.io":\n    endpoint: ["https://registry.example.com"]\n'
+    mirrors = {"docker.io": {"endpoint": ["https://registry.example.com"]}}
+    assert "a1" not in errors({"registries": {"mirrors": mirrors}}, registries=takeover.sum_up(theirs))
     settings = {"token": "(secret)", "server": "x", "node-ip": "192.0.2.41", "kubelet-arg": "b=2,a=1", "debug": "true"}
     assert errors({"agent_config": {"kubelet-arg": ["a=1", "b=2"], "debug": True}}, settings=settings) == ""
 
@@ -62,9 +67,11 @@ def test_what_runs_as_declared_is_taken():
         ({"unit": "k3s-node"}, "a1: its unit is called k3s-node"),
         ({"node": "pi.example.com"}, "its node is called pi.example.com"),
         ({"runs": False}, "k3s-agent doesn't run"),
-        ({"registries": True}, "say the same in slipway_k3s.registries"),
+        ({"registries": "0123"}, "say the same in slipway_k3s.registries"),
         ({"settings": {"node-ip": "198.51.100.4"}}, "its node has 198.51.100.4, and 192.0.2.41 is planned"),
-        ({"settings": {"data-dir": "/srv/k3s"}}, "data-dir is /srv/k3s there, which can't be declared"),
+        ({"settings": {"data-dir": "/srv/k3s"}}, "data-dir is /srv/k3s there, which can't be declared -> leave it"),
+        ({"settings": {"flannel-iface": "eth1"}}, "its node has 198.51.100.4"),
+        ({"unread": ["10-own.yml"]}, "its 10-own.yml is not read"),
         ({"declared": {"config": {"debug": True}}}, "a1: debug is not set there, and true declared"),
         ({"role": "server", "has_sqlite": True}, "write cluster-init: true into /etc/rancher/k3s/config.yaml"),
     ],

@@ -175,7 +175,7 @@ def cgroup_refusals(nodes: Sequence[Node], hosts: Mapping[str, Host], touched: s
 # With RKE2's own values, which count where nothing is said.
 FOR_GOOD = {
     "cluster-cidr": "10.42.0.0/16", "service-cidr": "10.43.0.0/16", "cluster-domain": "cluster.local", "cni": "canal",
-    "flannel-backend": "vxlan",
+    "flannel-backend": "vxlan", "secrets-encryption": "false",
 }  # fmt: skip
 
 
@@ -190,7 +190,7 @@ def lasting_refusals(hosts: Mapping[str, Host]) -> list[str]:
             wanted = host["declared"].get(key) or usual
             new = ",".join(map(str, wanted)) if isinstance(wanted, list) else str(wanted).replace(" ", "")
             old = host["lasting"].get(key, usual)
-            if new != old:
+            if new.lower() != old.lower():
                 found.append(f"{key} would change from {old} to {new}, which a cluster that runs can't. Set it back")
     return list(dict.fromkeys(found))
 

@@ -96,6 +96,8 @@ class Server(Node):
     def honour_tombstone(self) -> None:
         """A removed member moves its data away and joins again."""
         if (self.etcd_dir / "tombstone").exists():
+            if SHELL.embedded and not self.config.get("server"):
+                raise log.Fatal("tombstone file has been detected but --server is empty")
             log.warning("tombstone file has been detected, removing data dir to rejoin the cluster")
             self.etcd_dir.rename(self.db / f"etcd-old-{int(time.time())}")
             self.pods.log_file("etcd").unlink(missing_ok=True)  # its last words are about the old membership
@@ -430,6 +432,8 @@ class Server(Node):
         if "etcd" in again and self.removed_for_good():
             self.removed.set()
             return
+        if again and SHELL.embedded:
+            raise log.Fatal(f"{again[0]} exited")
         if "etcd" in again and "kube-apiserver" in self.pods.wanted:
             # An API server whose etcd was away backs off for up to 44 s: the two go together.
             self.pods.restart("kube-apiserver")
