@@ -171,14 +171,14 @@ def test_a_running_server_keeps_its_configuration_until_it_may_restart(machine: 
     assert machine.keep("server", check=True, restart_on_change=True, **other)["changed"]
     assert "debug" not in machine.read(CONFIG)
     assert not machine.keep("server", restart_on_change=True, **other)["config_differs"]
-    assert machine.restarts() == ["systemctl --no-block restart rke2-server"]
+    assert machine.restarts() == ["systemctl daemon-reload", "systemctl --no-block restart rke2-server"]
     assert machine.read("/srv/x") == "a" and "debug: true" in machine.read(CONFIG)
     machine.keep("server", restart_on_change=True, **other)
     assert not machine.restarts()
     # A run that was killed after it had written the files, and before the restart.
     machine.unit["since"] = 1.0
     machine.keep("server", restart_on_change=True, **other)
-    assert machine.restarts() == ["systemctl --no-block restart rke2-server"]
+    assert machine.restarts() == ["systemctl daemon-reload", "systemctl --no-block restart rke2-server"]
 
 
 def test_what_is_no_longer_declared_asks_for_a_restart_once(machine: Machine) -> None:
@@ -198,7 +198,7 @@ def test_new_names_leave_the_rest_of_the_configuration_as_it_is(machine: Machine
     for check in (True, False):
         found = machine.keep("server", check=check, names_only=True, **new)
         assert found["changed"] and found["config_differs"] is (cni != "canal")
-    assert machine.restarts() == ["systemctl --no-block restart rke2-server"]
+    assert machine.restarts() == ["systemctl daemon-reload", "systemctl --no-block restart rke2-server"]
     names = '- api.example.com\n- "192.0.2.10"\n'
     assert machine.read(CONFIG) == old.replace("- old.example.com\n", names)
     assert not machine.keep("server", names_only=True, **new)["changed"]
