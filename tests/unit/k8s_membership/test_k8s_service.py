@@ -254,7 +254,8 @@ def test_an_agent_whose_node_is_gone_gets_in_again(machine: Machine) -> None:
     token = [{"item": "agent", "content": base64.b64encode(b"new").decode()}]
     machine.keep("agent", cluster={"member": None}, tokens=token)
     assert machine.commands == [
-        "systemctl stop rke2-agent", f"rm --force {kubelet}", "systemctl --no-block restart rke2-agent",
+        "systemctl stop rke2-agent", f"rm --force {kubelet}", "systemctl daemon-reload",
+        "systemctl --no-block restart rke2-agent",
     ]  # fmt: skip
     assert machine.read(f"{ETC}/agent-token") == "new"
     assert "server: https://192.0.2.21:9345" in machine.read(REGISTRATION)
