@@ -433,7 +433,8 @@ class Server(Node):
             self.removed.set()
             return
         if again and SHELL.embedded:
-            raise log.Fatal(f"{again[0]} exited")
+            log.error(f"{again[0]} exited")
+            os._exit(1)  # one process: its port is closed at once
         if "etcd" in again and "kube-apiserver" in self.pods.wanted:
             # An API server whose etcd was away backs off for up to 44 s: the two go together.
             self.pods.restart("kube-apiserver")
