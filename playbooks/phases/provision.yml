@@ -13,6 +13,10 @@
       ansible.builtin.include_tasks: tasks/write_boot_entries.yml
       when: slipway__run.boot_entries | length > 0
 
+    - name: Claim machines of the pool
+      ansible.builtin.include_tasks: tasks/claim.yml
+      when: slipway__run.may_claim
+
     - name: Create or start the virtual machines
       ansible.builtin.include_tasks: tasks/step.yml
       vars: {slipway__step: provision}

@@ -13,6 +13,7 @@ from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import connection_loader
 from ansible.utils.display import Display
 
+from ..module_utils._cluster.spec.pool import find_power
 from ..module_utils._common.options import argument_spec, flag, items, option
 from ..module_utils._common.progress import Progress
 from ..module_utils._netboot.installation import Installation, InstallError
@@ -54,11 +55,11 @@ class ActionModule(ActionBase):
         self.config = {"config": options["config"]} if options["config"] else {}
         self.local = self.on_controller()
         # They may hold secrets, so they are read where they are, and no part of the task.
-        hosts, ssh = self.variable("slipway_hosts"), self.variable("slipway_ssh")
+        hosts, pool, ssh = (self.variable(f"slipway_{name}") for name in ("hosts", "pool", "ssh"))
         installation = Installation(
             machines=options["machines"],
             spec=options["spec"],
-            power={name: (host or {}).get("power") or {} for name, host in hosts.items()},
+            power={each["name"]: find_power(each, hosts, pool) for each in options["machines"]},
             server=self.run_on_server,
             controller=self.run_on_controller,
             tell=tell,

@@ -14,7 +14,7 @@ description:
     has no entry on the boot server; that is an error.
   - Power is cut only while nothing may write to the machine's disk. One that can't be switched, fails or takes too long
     is named with the reason in RV(results), and stops no other.
-  - Secrets are read from the variables C(slipway_hosts), C(slipway_ssh) and C(slipway_proxmox_api) themselves.
+  - Secrets are read from the variables C(slipway_hosts), C(slipway_pool), C(slipway_ssh) and C(slipway_proxmox_api).
 author: The slipway founders (@slipway)
 extends_documentation_fragment: [slipway.cluster.attributes.writes_unseen, slipway.cluster.options.pxe_install]
 attributes:

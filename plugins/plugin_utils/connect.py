@@ -165,7 +165,9 @@ def add_host(run: Run, host: str) -> dict[str, Any]:
         **host_variables(planned, run.spec, state),
         # It may hold a password, so the state doesn't have it.
         "slipway_switch": power_switch(
-            planned, run.variables.get(INVENTORY if in_inventory(planned) else "slipway_hosts")
+            planned,
+            run.variables.get(INVENTORY if in_inventory(planned) else "slipway_hosts"),
+            run.variables.get("slipway_pool"),
         ),
         **_run_variables(run, planned),
         **told["variables"],

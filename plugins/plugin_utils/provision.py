@@ -9,15 +9,47 @@ from ..module_utils._cluster import hosts as planned
 from ..module_utils._cluster.hosts import limit_machines
 from ..module_utils._cluster.scope import limit_refusal
 from ..module_utils._cluster.spec.images import image_downloads, with_image_volumes
+from ..module_utils._cluster.spec.pool import list_claims
 from ..module_utils._cluster.spec.vm import vm_options
 from ..module_utils._cluster.takeover import list_candidates
+from ..module_utils._common.fetch import takes_connections
 from ..module_utils._netboot.machines import uninstalled_machines
+from .begin import plan_hosts
 from .inventory import take_machines
 from .run import Refusal, Run, refuse
 
 IMAGE_SECONDS = 1800
 VM_SECONDS = 900
 CONCURRENCY = 8
+
+
+def plan_claims(run: Run) -> None:
+    """The hosts of this run that need a machine of the pool."""
+    hosts = [] if run.state["verb"] == "reinstall_host" else _hosts_to_make(run)
+    run.state["claims"] = list_claims(hosts, run.spec)
+    new = {claim["name"] for claim in run.state["claims"]} - {each["name"] for each in run.metal}
+    for host in (host for host in hosts if host["name"] in new):
+        if takes_connections(host["address"], run.spec["ssh"]["port"]):
+            raise Refusal(
+                f"{host['name']} can't have {host['address']}: a machine answers by SSH there. If that was given back"
+                " to the pool, restart it, so that it is wiped. Else change ip_offset of the class."
+            )
+
+
+def note_claims(run: Run) -> None:
+    answer = run.variable("pool_result")
+    refuse("" if "claimed" in answer else answer["msg"])
+    would = "would be" if run.is_check else "is"
+    run.state["notes"] += [f"{host} {would} {name} of the pool" for host, name in answer["claimed"].items()]
+    run.state["claimed"] = answer["claimed"]
+    # The verb has chosen its hosts, and stays with them.
+    kept = {key: run.state[key] for key in ("chosen", "making") if key in run.state}
+    if run.state["verb"] == "add_host":
+        run.state["wishes"] = [
+            {key: each[key] for key in ("name", "class")} for each in run.hosts if each["name"] in kept["chosen"]
+        ]
+    plan_hosts(run)
+    run.state.update(kept)
 
 
 def provision(run: Run) -> None:
@@ -41,7 +73,10 @@ def provision(run: Run) -> None:
     run.note_change(result)
     taken = take_machines(run, hosts)
     run.state["outcomes"] = result["results"] + [{"name": name, "action": "added"} for name in taken]
-    running = [host for host in hosts if host["name"] not in result["failed_vms"]]
+    # In check mode nothing was claimed, so there is no machine to arm.
+    claimed = run.state.get("claimed", {}) if run.is_check else {}
+    run.state["outcomes"] += [{"name": name, "action": "created"} for name in claimed]
+    running = [host for host in hosts if host["name"] not in (*result["failed_vms"], *claimed)]
     run.state["to_install"] = uninstalled_machines(running, result["vms"], again)
     run.state["boot_machines"] = run.boot_machines
     if not run.state["to_install"]:

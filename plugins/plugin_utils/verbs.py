@@ -58,7 +58,12 @@ def delete_machines(run: Run) -> None:
         run.keep(**({} if run.state["verb"] == "repair" else {"replacing": left or None}))
     metal = [each["name"] for each in run.metal]
     vms = [{"name": name, "state": "absent"} for name in names if name not in (*metal, *run.state["inventory"])]
-    outcomes: list[dict[str, Any]] = [{"name": name, "action": "forgotten"} for name in names if name in metal]
+    pool = {each["mac"] for each in run.spec["pool"].values()}
+    outcomes: list[dict[str, Any]] = [
+        {"name": each["name"], "action": "given back" if each["mac"] in pool else "forgotten"}
+        for each in run.metal
+        if each["name"] in names
+    ]
     outcomes += forget_machines(run, names)
     if vms and run.has_proxmox:
         result = run.proxmox("proxmox_vms", cluster=run.cluster, vms=vms)

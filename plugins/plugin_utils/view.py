@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ..module_utils._cluster.spec.pool import list_claims
 from ..module_utils._cluster.verbs.table import VERBS
 from .run import Run, real_path
 from .stores import LOCK_SECONDS
@@ -27,6 +28,8 @@ def for_plays(run: Run) -> dict[str, Any]:
         "unproven": joining,
         "any_server": next((name for name in run.names("server") if name in run.connected), ""),
         "batches": _batches(run),
+        "has_pool": bool(spec["pool"]) and bool(run.state.get("boot_server")),
+        "may_claim": bool(list_claims(run.hosts, spec)),
         "to_install": run.state.get("to_install", []),
         "replacing": run.state.get("replacing", []),
     }

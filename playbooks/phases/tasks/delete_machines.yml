@@ -9,3 +9,9 @@
 - name: Make the boot server forget them
   ansible.builtin.include_tasks: write_boot_entries.yml
   when: slipway__run.boot_entries | length > 0
+
+- name: Restart the machines of the pool that wait for their wipe
+  slipway.cluster.pxe_pool:
+  delegate_to: "{{ boot_server }}"
+  become: true
+  when: slipway__run.has_pool

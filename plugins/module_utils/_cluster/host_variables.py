@@ -15,6 +15,7 @@ from .rke2_host import rke2_settings
 from .spec.declared import in_inventory, wanted_role
 from .spec.mirror import node_images
 from .spec.normal import Spec, distribution_in
+from .spec.pool import find_power
 from .spec.windows import reboot_windows
 
 Host = Mapping[str, Any]
@@ -165,10 +166,10 @@ def _kured_options(spec: Spec, hosts: list[Host]) -> dict[str, Any]:
     }
 
 
-def power_switch(host: Host, declared: Mapping[str, Any] | None) -> dict[str, Any]:
-    """How a host is switched, as machine_power takes it; empty where nothing can. declared has its power, by host."""
+def power_switch(host: Host, declared: Mapping | None, pool: Mapping | None = None) -> dict[str, Any]:
+    """How a host is switched, as machine_power takes it; empty where nothing can. See find_power for the rest."""
     if not host["metal"]:
         return {"driver": "proxmox"}
-    power = ((declared or {}).get(host["name"]) or {}).get("power") or {}
+    power = find_power(host, declared, pool)
     # A magic packet can't switch anything off, and nobody is asked to.
     return {} if power.get("driver", "manual") in ("wol", "manual") else power

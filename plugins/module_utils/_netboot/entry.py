@@ -2,7 +2,8 @@
 """What may happen to a machine that boots from the network: armed -> offered -> installing -> done | failed.
 
 Pure functions from an entry (a dictionary, as it lies in its file) and a moment to a new entry. The one promise: an
-installer is given to a machine once for each time that somebody armed it, and a disk is touched once.
+installer is given to a machine once for each time that somebody armed it, and a disk is touched once. Only an entry
+that `erases` a machine of the pool is given out at each boot until that is done.
 """
 
 from __future__ import annotations
@@ -65,6 +66,11 @@ def close(entry: Entry, state: str, now: float, why: str = "") -> Entry:
     return {**entry, "state": state, "since": now, "why": why, "answers": {}}
 
 
+def with_pool(entry: Entry, **news: Any) -> Entry:
+    """With news of a machine of the pool; any other stays as it is."""
+    return {**entry, "pool": {**entry["pool"], **news}} if entry.get("pool") else entry
+
+
 def current(entry: Entry, now: float) -> Entry:
     """The entry as time has left it."""
     if entry["state"] == "offered" and now - entry["since"] > GO_SECONDS:
@@ -74,6 +80,8 @@ def current(entry: Entry, now: float) -> Entry:
 
 def due(entry: Entry, now: float) -> bool:
     """Whether the machine gets its installer when it asks now."""
+    if entry.get("erases"):
+        return entry["state"] in OPEN
     return entry["state"] == "armed" or (entry["state"] == "offered" and now - entry["since"] <= OFFER_SECONDS)
 
 
@@ -110,8 +118,8 @@ def go(entry: Entry, boot: str, now: float) -> Entry:
     `boot` names this boot, so that an installer whose answer was lost can ask again; without it one question is all.
     """
     entry = current(entry, now)
-    if entry["state"] == "offered":
-        return reach({**entry, "state": "installing", "since": now, "boot": boot}, "go", now)
+    if entry["state"] == "offered" or (entry["state"] == "installing" and entry.get("erases")):
+        return reach({**with_pool(entry, dirty=True), "state": "installing", "since": now, "boot": boot}, "go", now)
     if entry["state"] == "installing" and boot and entry.get("boot") == boot:
         return entry
     raise No(f"the entry is {entry['state']}; an installation is allowed once each time the machine is armed")
@@ -143,11 +151,19 @@ def home(entry: Entry, keys: Mapping[str, str], hostname: str, now: float) -> En
     entry = current(entry, now)
     if entry["state"] == "done" and entry.get("host_keys") == dict(keys):
         return entry
-    if entry["state"] != "installing":
+    if entry["state"] != "installing" or entry.get("erases"):
         raise No(f"the entry is {entry['state']}")
     if not keys:
         raise No("the call-back names no SSH host key")
-    return {**close(reach(entry, "done", now), "done", now), "host_keys": dict(keys), "hostname": hostname}
+    done = close(reach(with_pool(entry, failures=0), "done", now), "done", now)
+    return {**done, "host_keys": dict(keys), "hostname": hostname}
+
+
+def wiped(entry: Entry, now: float) -> Entry:
+    """All disks of a machine of the pool hold nothing but zeros."""
+    if not entry.get("erases") or entry["state"] not in ("installing", "done"):
+        raise No(f"the entry is {entry['state']}, and no wipe has begun")
+    return close(with_pool(entry, dirty=False), "done", now)
 
 
 def want(old: Entry | None, wish: Mapping[str, Any], fresh: Entry, now: float, again: bool) -> Entry:
@@ -205,7 +221,7 @@ def public(entry: Entry, now: float) -> Entry:
         "heard": entry.get("heard", entry["since"]),
         "host_keys": entry.get("host_keys", {}),
         "tags": entry.get("tags", {}),
-        "files": [entry["image"], *ENVIRONMENT.values()] if entry["state"] in OPEN else [],
+        "files": [*filter(None, [entry["image"]]), *ENVIRONMENT.values()] if entry["state"] in OPEN else [],
     }
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from .._common.errors import SlipwayError
-from . import entry
+from . import entry, pool
 from .answers import answers
 from .store import Store
 
@@ -40,23 +40,58 @@ class Server:
             raise ServerError(f"no profile is named {name}: there are {known}. See pxe_server_profiles.")
         return profiles[name]
 
+    def _arguments(self, mac: str, nonce: str) -> list[str]:
+        # A quiet kernel leaves the console to the installer's own words, and a slow serial line in peace.
+        return [
+            "quiet",
+            f"slipway.boot={self.config['boot_url']}",
+            f"slipway.nonce={nonce}",
+            f"slipway.mac={mac.lower()}",
+        ]
+
+    def disowned(self, mac: str, about: Mapping[str, Any], now: float, why: str = "") -> entry.Entry:
+        """The entry of a machine of the pool that nobody has; armed for its wipe if it needs one and may get it."""
+        wish = {"name": about["name"], "profile": "", "address": "", "tags": {}, "pool": dict(about), "why": why}
+        idle = entry.new(mac, "local", now, {**wish, "answers": {}})
+        if pool.state_of(idle) != pool.WIPING:
+            return idle
+        nonce = entry.new_nonce(mac)
+        wipe = {
+            "erases": True,
+            "image": "",
+            "arguments": [*self._arguments(mac, nonce), *about.get("arguments", ())],
+            "answers": {"plan": "erase=yes\n"},
+        }
+        return entry.arm(mac, {**wish, **wipe}, nonce, now)
+
+    def given_back(self, old: entry.Entry, now: float) -> entry.Entry:
+        """An installation or a wipe that was begun and has not ended well counts against the machine."""
+        old = entry.current(old, now)
+        has_failed = "nonce" in old and old["state"] != "done"
+        about = {**old["pool"], "failures": old["pool"]["failures"] + has_failed}
+        return self.disowned(old["mac"], about, now, (old["why"] or "it has never called back") if has_failed else "")
+
     def armed(self, machine: Mapping[str, Any], nonce: str, now: float) -> entry.Entry:
         profile = self.profile(machine["profile"])
         boot_url = self.config["boot_url"]
-        # A quiet kernel leaves the console to the installer's own words, and a slow serial line in peace.
-        ours = ["quiet", f"slipway.boot={boot_url}", f"slipway.nonce={nonce}", f"slipway.mac={machine['mac'].lower()}"]
         wish = {
             **_shown(machine),
             "image": profile["image"],
-            "arguments": [*ours, *machine["arguments"]],
+            "arguments": [*self._arguments(machine["mac"], nonce), *machine["arguments"]],
             "answers": answers(machine, profile, self.config["files_url"], f"{boot_url}/n/{nonce}/home"),
             "digest": _digest(machine, profile),
         }
         return entry.arm(machine["mac"], wish, nonce, now)
 
     def wanted(self, old: entry.Entry | None, options: Mapping[str, Any], now: float) -> entry.Entry | None:
+        state = pool.state_of(old) if old and old.get("pool") else ""
         if options["state"] == "absent":
-            return None
+            return self.given_back(old, now) if old and state == pool.TAKEN else old if state else None
+        if state in (pool.WIPING, pool.QUARANTINE):
+            raise ServerError(
+                f"{options['mac']} is {old['name']} of the pool, and {state}. See the verbs pool and release."
+            )
+        old = None if state == pool.FREE else old  # it has left the pool, and is declared as a host
         if options["state"] == "local":
             wish = {**_shown(options), "host_keys": options["host_keys"]}
             return entry.keep_local(old, options["mac"], wish, now)
@@ -67,6 +102,8 @@ class Server:
                 " delete_host there, or its entry with pxe_entry and state absent."
             )
         fresh = self.armed(options, entry.new_nonce(options["mac"]), now)
+        if old and old.get("pool"):  # its wipe needs the kernel's arguments too, or may not see all disks
+            fresh["pool"] = {**old["pool"], "arguments": options["arguments"]}
         return entry.want(old, fresh, fresh, now, options["again"])
 
 

@@ -57,6 +57,17 @@ class Store:
             finally:
                 self._tell_grub(name)
 
+    @contextlib.contextmanager
+    def change_all(self, dry: bool = False) -> Iterator[dict[str, Entry]]:
+        """All entries by name, with nobody else at them. Those that the caller replaces or adds are kept."""
+        with self._locked():
+            before = {name: entry for name in self.names() if (entry := self.read(name))}
+            after = dict(before)
+            yield after
+            for name in () if dry else (name for name in after if after[name] != before.get(name)):
+                self._write(self.path(name), json.dumps(after[name], indent=1, sort_keys=True) + "\n")
+                self._tell_grub(name)
+
     def tell_grub(self) -> None:
         """Of all machines: some were armed before GRUB was to be told."""
         with self._locked():

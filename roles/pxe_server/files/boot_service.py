@@ -112,6 +112,10 @@ class Service:
         say(f"{machine['name']} is installed")
         return "ok\n"
 
+    def wiped(self, nonce: str, form: dict[str, str]) -> str:
+        say(f"{self._with(nonce, lambda old: entry.wiped(old, time.time()))['name']} is wiped")
+        return "ok\n"
+
     def _entry(self, nonce: str) -> dict:
         machine = self.entries.read(entry.owner(nonce)) if NONCE.fullmatch(nonce) else None
         if machine is None or not entry.fits(machine, nonce):
@@ -167,7 +171,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         form = dict(urllib.parse.parse_qsl(text, keep_blank_values=True))
         if len(parts) == 2 and parts[0] == "go":
             self.send(self.service.go(parts[1], form))
-        elif len(parts) == 3 and parts[0] == "n" and parts[2] in ("progress", "failed", "home"):
+        elif len(parts) == 3 and parts[0] == "n" and parts[2] in ("progress", "failed", "home", "wiped"):
             self.send(getattr(self.service, parts[2])(parts[1], form))
         else:
             raise Gone

@@ -20,7 +20,9 @@ TELLS = {
     "destroy": "-e slipway_confirm=prod",
     "join_host": "slipway_target_hosts is empty",
     "mirror": "Unable to fill the mirror",  # without the internet, and without a release
+    "pool": "slipway_pool: it is missing",
     "reinstall_host": "slipway_target_hosts is not given",
+    "release": "slipway_pool: it is missing",
     "restore": "slipway_restore_from is not given",
     "setup_control_server": "pxe_server_address",
     "setup_proxmox": "proxmox_host_token_file",

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import hashlib
+import json
 import os
 import re
 from collections.abc import Iterator
@@ -58,6 +59,23 @@ def test_bios_from_power_on_to_verified_ssh(lab: BootLab) -> None:
     assert hashlib.sha256(other.read_bytes()).hexdigest() == before, "another disk is somebody's"
     stages = found["stages"]
     print({stage: round(at - stages["script"], 1) for stage, at in sorted(stages.items(), key=lambda each: each[1])})
+
+
+@pytest.mark.long
+def test_a_released_machine_of_the_pool_has_nothing_but_zeros(lab: BootLab) -> None:
+    machine = lab.machine("rack1", "02:00:00:00:00:61")
+    machine.folder.mkdir(parents=True)
+    machine.more_disks = [machine.folder / "second.raw"]
+    disks = [machine.disk, *machine.more_disks]
+    for disk in disks:
+        disk.write_bytes(os.urandom(48 << 20))
+    pool = json.dumps({"slipway_pool": {"rack1": {"mac": machine.mac}}})
+    wish = ("-e", pool, "-e", "slipway_target_hosts=rack1", "-e", "slipway_confirm=rack1")
+    assert "at its next boot from the network" in lab.ansible("ansible-playbook", "playbooks/release.yml", *wish)
+    machine.start()
+    assert not lab.wait(machine, "done", 600)["pool"]["dirty"]
+    assert machine.process.wait(60) == 0, "it switches itself off"
+    assert [disk.read_bytes() == bytes(48 << 20) for disk in disks] == [True, True]
 
 
 @pytest.mark.long

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import subprocess
+from pathlib import Path
 from typing import Any
 
 from tests.lab.cluster import TOP, Lab, Run
@@ -50,7 +51,8 @@ class VerbsLab:
         """What is declared in slipway_hosts."""
         return {}
 
-    def run(self, verb: str, *arguments: str, **variables: Any) -> Run:
+    def prepare(self, verb: str, *arguments: str, **variables: Any) -> tuple[list[str], Path]:
+        """The playbook with its arguments, and its log."""
         self.runs += 1
         extra = {"hosts": self.hosts(), **variables}
         ssh = {
@@ -64,8 +66,12 @@ class VerbsLab:
         path = "site.yml" if verb == "site" else f"playbooks/{verb}.yml"
         log = self.lab.folder / f"{self.runs:02}-{verb}.log"
         said = json.dumps({f"slipway_{name}": value for name, value in extra.items()})
-        run = self.lab.play(path, "-i", str(inventory), "-e", said, *arguments, log=log)
-        print(f"{run.seconds:5.0f} s  {verb} {' '.join(arguments)} {variables}: {run.code}")
+        return [path, "-i", str(inventory), "-e", said, *arguments], log
+
+    def run(self, verb: str, *arguments: str, **variables: Any) -> Run:
+        command, log = self.prepare(verb, *arguments, **variables)
+        run = self.lab.play(*command, log=log)
+        print(f"{run.seconds:5.0f} s  {log.name} {' '.join(arguments)}: {run.code}")
         return run
 
     def good(self, verb: str, *arguments: str, **variables: Any) -> Run:

@@ -27,6 +27,8 @@ ELSEWHERE: dict[str, str] = {
     "restore": "it needs the private key of the backups, which should not lie where jobs run",
     "awx": "it makes the templates; run it where you can reach AWX as an administrator",
     "setup_proxmox": "it needs an administrator's credentials of Proxmox VE, once, and AWX should not keep them",
+    "pool": "it is about all clusters of a boot server, and a project is one cluster's",
+    "release": "it is about all clusters of a boot server, and a project is one cluster's",
     "setup_control_server": "it makes the boot server, once, as root of that machine",
     "reinstall_host": "it overwrites a machine's disk; run it where you can see that machine",
     "mirror": "it runs where the internet is, which is seldom where jobs run",

@@ -22,6 +22,7 @@ from .declared import class_of, classes_and_hosts, count_machines, in_inventory,
 from .k3s_rules import K3S_RULES
 from .normal import Spec, distribution_in, normalise, reworded
 from .plan import is_metal, plan_machines
+from .pool import pool_errors
 from .rke2_config import ALL_KEYS, release_of, rke2_config_errors, tidied
 from .rke2_keys import FIRST_MINOR
 from .rke2_rules import RKE2_RULES
@@ -68,6 +69,7 @@ def spec_errors(
         _proxmox(spec),
         _classes(spec),
         _hosts(spec),
+        pool_errors(spec),
         image_errors(spec),
         machine_errors(spec, given),
         _rke2(spec, rke2),

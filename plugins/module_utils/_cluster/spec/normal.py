@@ -106,9 +106,10 @@ def public(variables: Any, upstream: bool = False) -> Spec:
         chart = presets.mirrored(mirror, spec["kured"]["chart_url"] or KURED_CHART_URL)
         spec.update(kubernetes={**spec["kubernetes"], **urls}, kured={**spec["kured"], "chart_url": chart})
     spec["ssh"] = {**spec["ssh"], "password_hash": None}
-    spec["hosts"] = {
-        name: {**host, "power": {"driver": host["power"].get("driver")}} for name, host in spec["hosts"].items()
-    }
+    for part in ("hosts", "pool"):
+        spec[part] = {
+            name: {**each, "power": {"driver": each["power"].get("driver")}} for name, each in spec[part].items()
+        }
     return spec
 
 
@@ -120,6 +121,8 @@ def normalise(variables: Any) -> Spec:
     spec = {short(name): _fill(field, given.get(name)) for name, field in VARIABLES.items()}
     for name, machine in (given.get(INVENTORY) or {}).items():
         _add_machine(spec, name, machine)
+    for each in spec["classes"].values():
+        each["boot"] = "pxe" if each["claim"] else each["boot"]
     # One place for the settings, whichever distribution they are for.
     spec["kubernetes"] = {name: spec.pop(name) for name in DISTRIBUTIONS}[spec["distribution"]]
     for each in [*spec["classes"].values(), *spec["hosts"].values()]:

@@ -205,7 +205,8 @@ class Planner:
         """Whether it is no VM on Proxmox VE."""
         if member.existing:
             return bool(member.existing.get("metal"))
-        return in_inventory(member.host) or (self._boot(member) == "pxe" and is_metal(member.host))
+        is_own = self._class(member).get("claim") or is_metal(member.host)
+        return in_inventory(member.host) or (self._boot(member) == "pxe" and bool(is_own))
 
     def _seats(self, pve_nodes: Mapping[str, Any] | None) -> dict[str, str]:
         free, default = free_memory(pve_nodes), self.spec["proxmox"]["nodes"]
@@ -235,7 +236,8 @@ class Planner:
         address6 = self.network6 and (
             existing.get("address6") or host.get("address6") or self._address(member, self.network6)
         )
-        labels = {**spec["kubernetes"]["labels"], **(each.get("labels") or {}), **(host.get("labels") or {})}
+        pooled = next((one["labels"] for one in spec["pool"].values() if one["mac"] == existing.get("mac", "")), {})
+        labels = {**spec["kubernetes"]["labels"], **pooled, **(each.get("labels") or {}), **(host.get("labels") or {})}
         about = {"cluster": self.cluster, "role": role, "class": member.class_name, "name": member.name}
         tags = ["slipway", *(f"{key}.{value}" for key, value in about.items())]
         if not existing:

@@ -282,6 +282,12 @@ _CLASS = _dict(
             for name, each in _PLACEMENT.items()
         },
     ),
+    claim=_map(
+        "Its hosts are machines of `slipway_pool` that have these labels, not VMs; `image` is a boot server's profile.",
+        _str(format="label_value"),
+        example={"gpu": "a100"},
+        key_format="label_key",
+    ),
     vmid_start=_int("Lowest VMID of this class.", 100, 999999999, default_text="`slipway_proxmox.vmid_start`"),
     **_HARDWARE,
 )
@@ -490,6 +496,16 @@ VARIABLES: dict[str, Field] = {
         _HOST,
         key_format="host",
         key_word="host",
+    ),
+    "slipway_pool": _map(
+        "Machines that belong to no cluster until a class claims them. The same for all clusters of a boot server.",
+        _dict(
+            mac=_str("MAC address of the card that it boots from.", "mac", required=True, example="02:00:00:00:00:51"),
+            labels=replace(_HARDWARE["labels"], help="What classes choose it by. Its node gets them, too."),
+            power=_dict("How it is switched on and off, as `power` of a host.", default_text="by hand", **POWER),
+        ),
+        key_format="host",
+        key_word="machine",
     ),
     "slipway_images": _map(
         "Images of operating systems, by name.",
@@ -962,6 +978,7 @@ VARIABLES: dict[str, Field] = {
         " nothing brings back.",
         default=False,
     ),
+    "slipway_force": _bool("`release`: also machines that a cluster has, which is gone for good.", default=False),
     "slipway_bootstrap": _bool("Start a new cluster although traces of an earlier one were found.", default=False),
     "slipway_purge": _int(
         "`site` also deletes hosts that were declared by name and no longer are: this many, or none.",

@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Two clusters share the three machines of examples/pool: the real boot service and the real verbs.
+
+The machines are containers, and a script plays their firmware and installer; test_machines wipes real disks.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import random
+import signal
+import time
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+import yaml
+
+from tests.integration.flows.test_flows import SEED
+from tests.integration.netboot.verbs_lab import BOOT, VerbsLab
+from tests.lab.cluster import TOP
+
+pytestmark = [pytest.mark.lab, pytest.mark.long]
+DICE = random.Random(SEED)
+EXAMPLE = TOP / "examples/pool"
+# As variables of the tests, without their prefix.
+CI = {name[8:]: value for name, value in yaml.safe_load((EXAMPLE / "ci.yml").read_text()).items()}
+
+
+class Pool(VerbsLab):
+    def up(self) -> None:
+        super().up()
+        self.lab.example = EXAMPLE
+        self.machines = yaml.safe_load((EXAMPLE / "group_vars/all/pool.yml").read_text())["slipway_pool"]
+        for number, (name, machine) in enumerate(self.machines.items()):
+            self.add(name, f"192.0.2.5{number}")
+            self.copy(name, "tests/integration/netboot", "pool_firmware.sh")
+            switch, state = self.lab.folder / f"{name}.sh", self.lab.folder / f"{name}.state"
+            boot = f"{TOP}/tests/lab/lab ssh {name} sudo sh pool_firmware.sh {BOOT} >>{self.lab.folder}/{name}.log"
+            switch.write_text(
+                f"case $1 in status) cat {state};; on) {boot} && echo on >{state};; *) echo off >{state};; esac"
+            )
+            state.write_text("off\n")
+            machine["mac"] = self.lab.on(name, "cat /sys/class/net/eth0/address").strip()
+            machine["power"] = {
+                "driver": "command",
+                **{f"{x}_command": f"sh {switch} {x}" for x in ("on", "off", "status")},
+            }
+
+    def run(self, verb: str, *arguments: str, **variables: Any):
+        return super().run(verb, *arguments, pool=self.machines, **variables)
+
+    def kill(self, verb: str, moment: str, **variables: Any) -> None:
+        """End a run without mercy, up to three seconds after a moment of its output."""
+        command, log = self.prepare(verb, pool=self.machines, **variables)
+        process, _stats = self.lab.start(*command, log=log)
+        while moment not in log.read_text():
+            assert process.poll() is None, log.read_text()[-6000:]
+            time.sleep(0.1)
+        time.sleep(DICE.uniform(0, 3))
+        os.killpg(process.pid, signal.SIGKILL)
+        process.wait(30)
+
+    def table(self) -> dict[str, str]:
+        report = self.lab.folder / "pool.json"
+        assert self.good("pool", report_file=str(report)).changed == 0
+        rows = json.loads(report.read_text())["machines"]
+        return {row["name"]: row["detail"] if row["state"] == "taken" else row["state"] for row in rows}
+
+
+@pytest.fixture(scope="module")
+def pool() -> Iterator[Pool]:
+    print(f"replay with SLIPWAY_SEED={SEED}")
+    found = Pool(f"test-pool-{os.getpid()}")
+    try:
+        found.up()
+        yield found
+    finally:
+        found.lab.call("down")
+
+
+def test_site_claims_installs_and_joins_also_when_it_is_killed(pool: Pool) -> None:
+    assert "prod-gpu1 would be rack1 of the pool" in pool.good("site", "--check").output
+    assert pool.entries == []
+    pool.kill("site", "TASK [Refuse addresses that are in use]")
+    pool.good("site")
+    assert pool.nodes == {"prod-gpu1": True, "prod-server1": True}
+    assert pool.lab.kubectl("get", "node", "prod-gpu1")["metadata"]["labels"]["rack"] == "a"
+    assert pool.good("site").changed == 0
+
+
+def test_a_second_cluster_takes_the_rest_and_a_fourth_claim_is_refused(pool: Pool) -> None:
+    pool.good("add_host", target_hosts="ci-gpu1,ci-gpu2", **CI)
+    assert pool.table() == {"rack1": "prod-gpu1 of prod", "rack2": "ci-gpu1 of ci", "rack3": "ci-gpu2 of ci"}
+    words = "Of 3 in the pool: 3 taken (rack1 as prod-gpu1 of prod, rack2 as ci-gpu1 of ci, rack3 as ci-gpu2 of ci)"
+    pool.refused(words, "add_host", **{"class": "gpu"}, **CI)
+
+
+def test_a_machine_that_is_given_back_comes_to_the_other_cluster_wiped(pool: Pool) -> None:
+    pool.lab.on("rack1", "sudo touch /srv/data-of-prod")
+    wish = {"target_hosts": "prod-gpu1", "confirm": "prod-gpu1", "replace": True}
+    pool.kill("delete_host", "TASK [Destroy the VMs, and forget the other machines]", **wish)
+    pool.good("delete_host", **wish)
+    assert pool.nodes == {"prod-server1": True}
+    assert "ci-gpu3 is rack1 of the pool" in pool.good("add_host", **{"class": "gpu"}, **CI).output
+    assert pool.lab.on("rack1", "hostname; ls /srv").split() == ["ci-gpu3"]
+
+
+def test_release_and_destroy_free_them(pool: Pool) -> None:
+    pool.refused("overwrites all disks there", "release", target_hosts="rack2")
+    pool.refused("rack2 is ci-gpu1 of ci", "release", target_hosts="rack2", confirm="rack2")
+    pool.good("release", target_hosts="rack2", confirm="rack2", force=True)
+    assert pool.table()["rack2"] == "free"
+    pool.good("destroy", confirm="ci", **CI)
+    assert pool.table() == dict.fromkeys(pool.machines, "free")
