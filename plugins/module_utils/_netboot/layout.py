@@ -65,6 +65,7 @@ def pxe_server_plan(
         "armed": armed,
         # What a machine with UEFI starts from TFTP.
         "uefi": "shimx64.efi" if secure else "snponly.efi",
+        "architectures": ["amd64", *(["arm64"] if said["arm64"] else [])],
         "boot_url": boot_url,
         "files_url": files_url,
         "units": ["slipway-pxe-boot", "slipway-pxe-files", "slipway-pxe-dhcp"],
@@ -76,7 +77,7 @@ def pxe_server_plan(
             "boot_url": boot_url,
             "files_url": files_url,
             "entries": f"{DATA}/entries",
-            "grub": armed if secure else "",
+            "grub": armed if secure or said["arm64"] else "",
             "lease_file": f"{DATA}/dhcp/leases",
             "profiles": profiles,
         },
@@ -116,9 +117,11 @@ def _problems(said: Mapping[str, Any], link: str, facts: Mapping[str, Any]) -> I
     for lease in said["leases"]:
         if not _mac(lease):
             yield f"pxe_server_leases: '{lease.get('mac')}' is no MAC address"
-    if said["secure_boot"] and said["mode"] == "proxy":
+    if said["arm64"] and facts.get("distribution") != "Debian":
+        yield "pxe_server_arm64 needs Debian, whose package servers have both architectures"
+    for name in (name for name in ("secure_boot", "arm64") if said[name] and said["mode"] == "proxy"):
         yield (
-            "pxe_server_secure_boot needs pxe_server_mode server or external: signed GRUB fetches its files from the"
+            f"pxe_server_{name} needs pxe_server_mode server or external: signed GRUB fetches its files from the"
             " server that the DHCP server names, which mode proxy leaves as it is"
         )
     if facts.get("pkg_mgr") != "apt":

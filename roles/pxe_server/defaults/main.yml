@@ -10,6 +10,7 @@ pxe_server_dns: []
 pxe_server_leases: []
 pxe_server_lease_time: 1h
 pxe_server_secure_boot: false
+pxe_server_arm64: false
 pxe_server_profiles: {}
 pxe_server_mirror: ""
 pxe_server_package_archives: []

@@ -97,6 +97,14 @@ argument_specs:
           - Not in mode V(proxy), where signed GRUB would look for its files on the site's DHCP server.
         type: bool
         default: false
+      pxe_server_arm64:
+        description:
+          - >-
+            Also install ARM64 machines whose firmware is UEFI, with Secure Boot off; they need profiles with images of
+            their own. In mode V(external) their file is C(arm64/grubaa64.efi), for the client architecture 11.
+          - Only on Debian, and not in mode V(proxy).
+        type: bool
+        default: false
       pxe_server_profiles:
         description:
           - >-

@@ -40,7 +40,7 @@
 - name: Find images that no profile and no machine needs, and files that only signed GRUB reads
   ansible.builtin.find:
     paths: >-
-      {{ [__pxe_server_plan.data ~ '/files/images'] + ([] if pxe_server_secure_boot else [__pxe_server_plan.armed]) }}
+      {{ [__pxe_server_plan.data ~ '/files/images'] + ([] if __pxe_server_plan.config.grub else [__pxe_server_plan.armed]) }}
     file_type: any
     excludes: "{{ __pxe_server_plan.kept }}"
   register: __pxe_server_found

@@ -4,8 +4,9 @@
 - name: Make the install environment
   ansible.builtin.command:
     argv: >-
-      {{ [__pxe_server_plan.lib ~ '/build_environment', __pxe_server_plan.data ~ '/files/install']
+      {{ [__pxe_server_plan.lib ~ '/build_environment', __pxe_server_plan.data ~ '/files/install', item]
          + (['--check'] if ansible_check_mode else []) }}
+  loop: "{{ __pxe_server_plan.architectures }}"
   register: __pxe_server_found
   changed_when: "'built' in __pxe_server_found.stdout_lines"
   check_mode: false

@@ -11,7 +11,7 @@ end() {
 
 systemctl stop k3s k3s-agent
 # Docker's containers have shims too, with another socket.
-for shim in $(grep -lax /run/k3s/containerd/containerd.sock /proc/[0-9]*/cmdline --null-data 2>/dev/null | cut -d/ -f3); do
+grep -lax /run/k3s/containerd/containerd.sock /proc/[0-9]*/cmdline --null-data 2>/dev/null | cut -d/ -f3 | while read -r shim; do
     if grep -q ^containerd-shim "/proc/$shim/comm"; then end "$shim"; fi
 done
 findmnt --list --noheadings --output TARGET | grep -E '^(/run/k3s/|/run/netns/cni-|/var/lib/kubelet/)' | sort --reverse |

@@ -11,9 +11,9 @@ for unit in k3s k3s-agent; do
     rm -f "/etc/systemd/system/$unit.service" "/etc/systemd/system/$unit.service.env"
 done
 systemctl daemon-reload
-rm -rf --one-file-system /etc/rancher/k3s /etc/rancher/node /etc/cni/net.d/10-flannel.conflist /var/lib/kubelet \
+rm -rf --one-file-system /etc/rancher/k3s /etc/rancher/node /etc/cni /opt/cni/bin /var/lib/kubelet \
     /var/log/pods /var/log/containers "${K3S_DATA_DIR:-/var/lib/rancher/k3s}" /etc/fapolicyd/rules.d/80-k3s.rules
-rmdir /etc/rancher /var/lib/rancher /etc/cni/net.d /etc/cni 2>/dev/null
+rmdir /etc/rancher /var/lib/rancher /opt/cni 2>/dev/null
 # Links to it, such as kubectl, are from k3s's own installer.
 find "$bin" -maxdepth 1 -lname k3s -delete
 rm -f "$bin/k3s" "$bin/k3s-killall.sh" "$bin/k3s-agent-uninstall.sh" "$0"

@@ -64,7 +64,7 @@ def test_what_differs_is_told_and_nothing_is_touched(home):
     ):  # fmt: skip
         assert words in told
     assert TOKEN not in told
-    assert "mini1: it holds k3s" in home.run("destroy", well=False, confirm="home").output
+    assert "mini1: it is not ours" in home.run("destroy", well=False, confirm="home").output
     assert files(home) == before
 
 

@@ -167,7 +167,8 @@ class BootLab:
         key = self.instance.ssh_key.with_suffix(".pub").read_text().strip()
         result = self.module(
             "pxe_entry", mac=machine.mac, name=machine.name, profile=profile, address=f"{address}/24",
-            gateway=GATEWAY, ssh_keys=[key], arguments=["console=ttyS0"], **options,
+            gateway=GATEWAY, ssh_keys=[key], arguments=[f"console=tty{'AMA' if machine.arm64 else 'S'}0"],
+            **options,
         )  # fmt: skip
         assert result["entry"]["state"] == "armed", result
 

@@ -10,10 +10,13 @@ import hashlib
 import json
 import os
 import re
+import subprocess
 from collections.abc import Iterator
 
 import pytest
 from boot_lab import ADDRESS, BootLab
+
+from tests.lab.machines.instance import cache_dir
 
 pytestmark = pytest.mark.lab
 INSTALLER = "slipway: the installer has started"
@@ -118,6 +121,26 @@ def test_secure_boot_from_power_on_to_verified_ssh(lab: BootLab) -> None:
     assert "Secure boot enabled" in said
     machine.stop()
     lab.set_up()
+
+
+@pytest.mark.long
+def test_arm64_from_power_on_to_a_written_disk(lab: BootLab) -> None:
+    """The lab has no system for it, so the image is noise in a partition."""
+    raw = cache_dir() / "netboot-noise.raw"
+    raw.write_bytes(bytes(1 << 20) + os.urandom(4 << 20) + bytes(1 << 20))
+    subprocess.run(["sfdisk", "-q", str(raw)], input="label: gpt\nstart=2048\n", text=True, check=True)
+    wish = {"pxe_server_arm64": True, "pxe_server_profiles": {"noise": lab.file(raw)}}
+    lab.set_up(**wish)
+    assert not re.search(r"\bchanged=[1-9]", lab.set_up(**wish))
+    machine = lab.machine("arm1", "02:00:00:00:00:56", arm64=True, disk_gib=1)
+    lab.arm(machine, "192.0.2.56", "noise")
+    machine.start()
+    machine.wait_for("slipway: starting the new system", 600)
+    machine.wait_for(LOCAL, 300)
+    machine.stop()
+    with machine.disk.open("rb") as disk:
+        assert disk.read(5 << 20)[1 << 20 :] == raw.read_bytes()[1 << 20 : 5 << 20]
+    raw.unlink()
 
 
 @pytest.mark.long

@@ -19,6 +19,7 @@ from tests.lab.machines.instance import BRIDGE, Instance
 from tests.lab.net import namespace
 
 OVMF = Path("/usr/share/OVMF")
+AARCH64 = "/usr/share/qemu-efi-aarch64/QEMU_EFI.fd"
 CONSOLE = re.compile(rb"\x1b\[[0-9;?]*[A-Za-z]|\r")
 
 
@@ -32,6 +33,8 @@ class Machine:
     uefi: bool = False
     # With the keys of Microsoft, as machines are sold. Needs uefi.
     secure_boot: bool = False
+    # Another architecture than this host's; with UEFI.
+    arm64: bool = False
     # As the collection sets up its VMs. Bare metal tries the network first.
     disk_first: bool = False
     disk_gib: int = 4
@@ -123,6 +126,14 @@ class Machine:
                 "-drive", f"file={path},if=none,id=disk{number},format=raw,cache=unsafe,discard=unmap",
                 "-device", f"virtio-blk-pci,drive=disk{number},serial={serial},bootindex={number + 2}",
             ]  # fmt: skip
+        if self.arm64:
+            own = {"qemu-system-x86_64": "qemu-system-aarch64", "q35,smm=on": "virt", "max": "cortex-a72"}
+            card = next(each for each in command if each.startswith("virtio-net"))
+            return [
+                *(own.get(each, f"{each},romfile=" if each == card else each) for each in command),
+                "-bios",
+                AARCH64,
+            ]
         if self.secure_boot:
             command += ["-global", "driver=cfi.pflash01,property=secure,value=on"]
         if self.uefi:
