@@ -59,12 +59,16 @@ def addon_errors(run: Run) -> list[Problem]:
     """All that the network, the git server, Proxmox VE and the manifests' servers say against the add-ons."""
     if not desired_addons(run.spec):
         return []
-    can_read = not run.state["nonce"] and (run.has_proxmox or run.state["relays"])
+    offline = run.state["offline"]
+    can_read = not offline and not run.state["nonce"] and (run.has_proxmox or run.state["relays"])
     record = (run.store.read().get("record") or {}) if can_read else run.state["record"]
     before = record.get(CHECKED) or {}
     now = checked_values(run, before)[CHECKED] or {}
-    found = [*_lease_errors(run), *_address_errors(run, before.get("addresses", [])), *_token_errors(run)]
-    if now.get("git") and (now["git"] != before.get("git") or run.spec["gitops_reset"]):
+    found = list(_lease_errors(run))
+    # Without the record nobody knows which addresses are ours by now, or whether the source was left for the target.
+    found += [] if offline else [*_address_errors(run, before.get("addresses", [])), *_token_errors(run)]
+    may_be_gone = offline and run.spec["gitops"]["target"]["url"]
+    if now.get("git") and not may_be_gone and (now["git"] != before.get("git") or run.spec["gitops_reset"]):
         wish = normalise(run.variables)["gitops"]
         key = keys_by_url(wish)[wish["source"]["url"]]
         found += find_repository_error(wish, key, git_folder(wish), Path(run.state["folder"]))

@@ -137,6 +137,8 @@ def _check(run: Run, kind: Verb) -> dict[str, Any]:
     )
     locks = online and kind.locks and not static and not unfit and not lacks_confirmation(verb, spec)
     lock_error = _take_lock(run, kind) if locks else None
+    if run.state["offline"] and not static:
+        _refuse_changes(run, kind, _read_inventory_file(run).get("record", {}))
     online = online and run.has_proxmox
     listed = run.proxmox("proxmox_vm_info", cluster=spec["cluster"], config=True, required=False) if online else {}
     if online and not kind.patient and "vms" not in listed:
@@ -156,7 +158,7 @@ def _check(run: Run, kind: Verb) -> dict[str, Any]:
     errors = spec_errors(run.variables, rke2=version, limit=limit, extra=wishes, existing=existing)
     # When not even the list was to be had, that is what is wrong with Proxmox VE.
     errors += unfit + reworded(facts_errors(spec, proxmox if "vms" in listed else listed, release, plan), spec)
-    errors += addon_errors(run) if kind.addons and not static and not run.state["offline"] else []
+    errors += addon_errors(run) if kind.addons and not static else []
     _refuse_begun(run, errors_text(errors) or str(lock_error or ""))
     run.state["version"] = version
     if proxmox:
@@ -250,11 +252,7 @@ def _take_lock(run: Run, kind: Verb) -> Exception | None:
         if why in ("lock_held", "no_cluster"):
             raise Refusal(str(error)) from error
         return error
-    record = run.state["record"]
-    has = distribution_of(record["rke2_version"]) if record.get("rke2_version") else distribution_in(spec)
-    if has != distribution_in(spec):
-        raise Refusal(f"{run.cluster} runs {has.title}, and can't change that. Set slipway_distribution: {has.name}.")
-    if record.get(TAKING_OVER) and run.state["verb"] not in ("site", "backup", "destroy"):
+    if run.state["record"].get(TAKING_OVER) and run.state["verb"] not in ("site", "backup", "destroy"):
         raise Refusal(f"The hosts of {run.cluster} were taken over, and are not prepared yet. Run site first.")
     restoring = run.state["record"].get("restoring")
     if restoring and run.state["verb"] not in ("restore", "destroy"):
@@ -266,9 +264,20 @@ def _take_lock(run: Run, kind: Verb) -> Exception | None:
             " back to the old servers instead, say so: "
             + (back if run.has_proxmox else f"remove {FOLDER}/{run.cluster}.record on each of them")
         )
-    if kind.installs and run.state["verb"] not in ("migrate_ingress", "restore"):
-        refuse(stage_refusal(spec, run.state["record"]))
+    _refuse_changes(run, kind, run.state["record"])
     return None
+
+
+def _refuse_changes(run: Run, kind: Verb, record: Mapping[str, Any]) -> None:
+    """Variables that differ from the cluster's record, and that this verb can't bring about."""
+    chosen = distribution_in(run.spec)
+    has = distribution_of(record["rke2_version"]) if record.get("rke2_version") else chosen
+    if has != chosen:
+        raise Refusal(f"{run.cluster} runs {has.title}, and can't change that. Set slipway_distribution: {has.name}.")
+    if kind.installs and run.state["verb"] != "migrate_ingress":
+        reason = stage_refusal(run.spec, record)
+        stale = " If the cluster has moved on since slipway_inventory_file was written, run provision again."
+        refuse(reason and reason + (stale if run.state["offline"] else ""))
 
 
 def _refuse_begun(run: Run, reason: str) -> None:

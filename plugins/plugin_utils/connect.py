@@ -45,7 +45,6 @@ GROUPS = (
     "slipway_cut_off", "slipway_snapshot", "slipway_holders", "slipway_old_holders", "slipway_new_holders",
     "slipway_retiring", "slipway_migrating", "slipway_taken_over",
 )  # fmt: skip
-WITH_ADDONS = ("site", "configure", "status", "plan")
 
 
 def connect(run: Run) -> None:
@@ -177,7 +176,7 @@ def add_host(run: Run, host: str) -> dict[str, Any]:
 
 def _run_variables(run: Run, host: Mapping[str, Any]) -> dict[str, Any]:
     """What the plays of the run itself read about a host, beside the options of the roles."""
-    spec, state = run.spec, run.state
+    spec, state, kind = run.spec, run.state, VERBS[run.state["verb"]]
     rolling, distribution = spec["rolling"], distribution_in(spec)
     drain, patience = seconds(rolling["drain_timeout"]), seconds(rolling["node_timeout"])
     return {
@@ -194,7 +193,9 @@ def _run_variables(run: Run, host: Mapping[str, Any]) -> dict[str, Any]:
             "kubeconfig": distribution.kubeconfig,
         },
         "slipway_has_kured": spec["kured"]["enabled"],
-        "slipway_addons": server_variables(run) if host["role"] == "server" and state["verb"] in WITH_ADDONS else {},
+        "slipway_addons": server_variables(run)
+        if host["role"] == "server" and (kind.addons or kind.shows_addons)
+        else {},
         "slipway_holds_kured": False,
         # Whether a server gives the virtual address away before it goes down.
         "slipway_hands_over": host["role"] == "server"

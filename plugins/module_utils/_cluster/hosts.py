@@ -102,6 +102,6 @@ def inventory_document(state: Mapping[str, Any], spec: Mapping[str, Any]) -> dic
             for group in machine_groups(host, spec["cluster"]):
                 groups.setdefault(group, {"hosts": {}})["hosts"][host["name"]] = {}
     known = {"machines": state["hosts"], "reached": state["connected"], "host_keys": state["host_keys"]}
-    if state.get("inventory"):
-        known["record"] = {key: state["record"].get(key) for key in ("id", "machines", ON_SERVERS)}
+    kept = ("id", "machines", ON_SERVERS, "rke2_version", "ingress_migration")
+    known["record"] = {key: value for key, value in state.get("record", {}).items() if key in kept}
     return {"all": {"vars": {"slipway_provisioned": known}, "hosts": hosts, "children": groups}}

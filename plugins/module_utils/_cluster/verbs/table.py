@@ -23,6 +23,7 @@ class Verb:
     takes: bool = False  # may make members of machines of the inventory, so these have to be fit for it
     takes_over: bool = False  # may also take machines whose k3s somebody else has installed
     addons: bool = False  # installs add-ons or tells what that would meet, so they are checked from outside
+    shows_addons: bool = False  # tells how they are, without those checks
     works_offline: bool = False  # takes the hosts from slipway_inventory_file where that exists
     asks_proxmox: bool = True  # and looks at the machines of the inventory
     patient: bool = True  # ends when Proxmox VE or the boot server is silent; else that is a finding
@@ -74,6 +75,11 @@ VERBS = {
     ),
     "mirror": Verb(locks=False, installs=True, asks_proxmox=False),
     "status": Verb(
-        locks=False, creates=True, patient=False, choose=choice.purgeable_hosts, scope=scope.reachable_hosts
+        locks=False,
+        creates=True,
+        patient=False,
+        shows_addons=True,
+        choose=choice.purgeable_hosts,
+        scope=scope.reachable_hosts,
     ),
 }
