@@ -70,7 +70,7 @@ OPTIONS = {
             "V(armed) lets the machine be installed the next time it boots from the network. An installation that has "
             "begun is left as it is, unless O(again). A machine of another name or cluster is refused.",
             "V(local) takes an installation back that has not begun, and else changes nothing but the tags.",
-            "V(absent) removes the entry. A machine of M(slipway.cluster.pxe_pool) is given back instead, to be wiped.",
+            "V(absent) removes the entry.",
         ],
         choices=["armed", "local", "absent"],
         default="armed",
@@ -135,6 +135,10 @@ OPTIONS = {
         "dict",
         default={},
         no_log=False,
+    ),
+    "pool": option(
+        "The machine's name in the pool (M(slipway.cluster.pxe_pool)). O(state=absent) then gives it back, and B(all "
+        "its disks are wiped) at its next boot from the network."
     ),
     "config": option("The boot server's settings.", "path", default="/etc/slipway-pxe/config.json"),
 }

@@ -36,6 +36,10 @@ table:
   description: The same as lines for people.
   returned: always
   type: list
+unknown:
+  description: The machines without an entry that were chosen for claims.
+  returned: always
+  type: list
 claimed:
   description: The machine that each host has got in this call.
   returned: success
@@ -58,6 +62,7 @@ OPTIONS = {
     "release": items("Machines to wipe and to free, also from quarantine. B(All their disks are overwritten.)"),
     "force": flag("Release also those that a cluster has."),
     "restarted": items("Machines that have just been restarted for their wipe; set by this module itself."),
+    "running": items("Machines without an entry that may be on, and are not claimed; set by this module itself."),
     "config": option("The boot server's settings.", "path", default="/etc/slipway-pxe/config.json"),
 }
 
@@ -68,6 +73,14 @@ def tend_entries(server: Server, p: dict, entries: dict, now: float) -> None:
     for name, machine in p["machines"].items():
         old, key = pool.find_entry(machine, entries), entry.file_name(machine["mac"])
         state = pool.state_of(old)
+        for other, moved in list(entries.items()):
+            if other != key and moved.get("pool", {}).get("name") == name:
+                if pool.state_of(moved) != pool.FREE and not (name in p["release"] and p["force"]):
+                    raise ServerError(
+                        f"{name} is {pool.state_of(moved)} as {moved['mac']}, and slipway_pool says {machine['mac']}."
+                        " Set that back until it is free, or release it with -e slipway_force=true"
+                    )
+                del entries[other]
         if name in p["release"]:
             if state == pool.TAKEN and not p["force"]:
                 owner = pool.describe(name, machine, old, now)["detail"]
@@ -78,7 +91,9 @@ def tend_entries(server: Server, p: dict, entries: dict, now: float) -> None:
             about = {**(old or {}).get("pool", {}), "name": name, "failures": 0, "dirty": True}
             entries[key] = server.disowned(machine["mac"], about, now)
         elif state == pool.TAKEN and old.get("pool") and (old["name"], old["tags"].get("cluster")) in wanted:
-            entries[key] = server.given_back(old, now) if entry.current(old, now)["state"] == "failed" else old
+            # One that could not be switched on has had its installation taken back.
+            has_failed = "nonce" in old and entry.current(old, now)["state"] in ("failed", "local")
+            entries[key] = server.given_back(old, now) if has_failed else old
         elif state == pool.WIPING and entry.current(old, now)["state"] not in entry.OPEN:
             entries[key] = server.given_back(old, now)
         elif state == pool.WIPING and name in p["restarted"]:
@@ -93,14 +108,16 @@ def change_pool(module) -> dict:
         tend_entries(server, p, entries, now)
         hosts = [(each["name"], each["tags"].get("cluster")) for each in entries.values()]
         claims = [claim for claim in p["claims"] if (claim["name"], claim["tags"]["cluster"]) not in hosts]
-        chosen = pool.choose(machines, entries, claims)
+        chosen = pool.choose({name: machines[name] for name in machines if name not in p["running"]}, entries, claims)
+        unknown = [name for name in chosen.values() if not pool.find_entry(machines[name], entries)]
         lacking = [claim for claim in claims if claim["name"] not in chosen]
         for claim in [] if lacking else claims:
             name = chosen[claim["name"]]
             old = pool.find_entry(machines[name], entries)
             entries[entry.file_name(machines[name]["mac"])] = pool.take(name, machines[name], old, claim, now)
     rows = [pool.describe(name, each, pool.find_entry(each, entries), now) for name, each in machines.items()]
-    result = {"changed": before != entries, "machines": rows, "table": pool.format_table(rows)}
+    rows = [{**row, "state": pool.RUNNING} if row["name"] in p["running"] else row for row in rows]
+    result = {"changed": before != entries, "unknown": unknown, "machines": rows, "table": pool.format_table(rows)}
     if not lacking:
         return {**result, "claimed": chosen}
     labels = lacking[0]["labels"]
@@ -110,7 +127,8 @@ def change_pool(module) -> dict:
         "failed": True,
         "msg": f"No machine with {words} is free for {lacking[0]['name']}. Of {len(rows)} in the pool:"
         f" {pool.count_reasons(rows, labels)}. None was claimed. Give one back with delete_host, wait for a wipe, or"
-        " add one to slipway_pool.",
+        " add one to slipway_pool."
+        + (" Switch off one that is unknown, if it is at work for nobody." if p["running"] else ""),
     }
 
 

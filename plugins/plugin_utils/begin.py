@@ -28,7 +28,7 @@ from ..module_utils._cluster.takeover import TAKING_OVER, list_candidates
 from ..module_utils._cluster.verbs.choice import inventory_refusal, lacks_confirmation, request_refusal, requested_hosts
 from ..module_utils._cluster.verbs.migration import stage_refusal
 from ..module_utils._cluster.verbs.table import VERBS, Verb
-from ..module_utils._common.distribution import distribution_of
+from ..module_utils._common.distribution import DISTRIBUTIONS, distribution_of
 from ..module_utils._common.errors import SlipwayError
 from ..module_utils._common.values import SpecError, as_bool, errors_text, names_in
 from ..module_utils._netboot.machines import entries_without_vm
@@ -271,7 +271,8 @@ def _take_lock(run: Run, kind: Verb) -> Exception | None:
 def _refuse_changes(run: Run, kind: Verb, record: Mapping[str, Any]) -> None:
     """Variables that differ from the cluster's record, and that this verb can't bring about."""
     chosen = distribution_in(run.spec)
-    has = distribution_of(record["rke2_version"]) if record.get("rke2_version") else chosen
+    has = DISTRIBUTIONS.get(record.get("distribution", ""), chosen)
+    has = distribution_of(record["rke2_version"]) if record.get("rke2_version") else has
     if has != chosen:
         raise Refusal(f"{run.cluster} runs {has.title}, and can't change that. Set slipway_distribution: {has.name}.")
     if kind.installs and run.state["verb"] != "migrate_ingress":

@@ -26,6 +26,8 @@ CONCURRENCY = 8
 def plan_claims(run: Run) -> None:
     """The hosts of this run that need a machine of the pool."""
     hosts = [] if run.state["verb"] == "reinstall_host" else _hosts_to_make(run)
+    if hosts:  # afterwards the cluster has a machine, and is no new one any more
+        _refuse_taken_addresses(run)
     run.state["claims"] = list_claims(hosts, run.spec)
     new = {claim["name"] for claim in run.state["claims"]} - {each["name"] for each in run.metal}
     for host in (host for host in hosts if host["name"] in new):

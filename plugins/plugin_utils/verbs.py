@@ -58,7 +58,7 @@ def delete_machines(run: Run) -> None:
         run.keep(**({} if run.state["verb"] == "repair" else {"replacing": left or None}))
     metal = [each["name"] for each in run.metal]
     vms = [{"name": name, "state": "absent"} for name in names if name not in (*metal, *run.state["inventory"])]
-    pool = {each["mac"] for each in run.spec["pool"].values()}
+    pool = {each["mac"]: name for name, each in run.spec["pool"].items()}
     outcomes: list[dict[str, Any]] = [
         {"name": each["name"], "action": "given back" if each["mac"] in pool else "forgotten"}
         for each in run.metal
@@ -74,7 +74,9 @@ def delete_machines(run: Run) -> None:
     # Else the next cluster of this name would take them for its members.
     everything = run.state["verb"] == "destroy"
     run.state["boot_entries"] = [
-        {**each, "entry": "absent"} for each in run.boot_machines if everything or each["name"] in names
+        {**each, "entry": "absent", "pool": pool.get(each["mac"])}
+        for each in run.boot_machines
+        if everything or each["name"] in names
     ]
 
 

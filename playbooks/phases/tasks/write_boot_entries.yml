@@ -8,6 +8,7 @@
     address: "{{ item.cidr }}"
     state: "{{ item.entry }}"
     tags: "{{ item.tags }}"
+    pool: "{{ item.pool | default(omit, true) }}"
   delegate_to: "{{ boot_server }}"
   become: true
   loop: "{{ slipway__run.boot_entries }}"

@@ -103,5 +103,8 @@ def inventory_document(state: Mapping[str, Any], spec: Mapping[str, Any]) -> dic
                 groups.setdefault(group, {"hosts": {}})["hosts"][host["name"]] = {}
     known = {"machines": state["hosts"], "reached": state["connected"], "host_keys": state["host_keys"]}
     kept = ("id", "machines", ON_SERVERS, "rke2_version", "ingress_migration")
-    known["record"] = {key: value for key, value in state.get("record", {}).items() if key in kept}
+    record = {key: value for key, value in state.get("record", {}).items() if key in kept}
+    # configure can't note what it builds, so a new cluster is what is declared now.
+    declared = {key: spec[key] for key in ("distribution", "ingress_migration")}
+    known["record"] = record if record.get("rke2_version") else {**record, **declared}
     return {"all": {"vars": {"slipway_provisioned": known}, "hosts": hosts, "children": groups}}

@@ -18,6 +18,8 @@ from .entry import Entry
 Machines = Mapping[str, Mapping[str, Any]]
 Entries = Mapping[str, Entry]
 FREE, TAKEN, WIPING, QUARANTINE = "free", "taken", "wiping", "in quarantine"
+# Of a machine without an entry, while somebody would claim it.
+RUNNING = "unknown to the boot server and not off"
 MOST_FAILURES = 2
 # Seconds without a word from a machine that was restarted for its wipe, after which it is restarted again.
 PATIENCE = 900

@@ -15,7 +15,7 @@ from .answers import answers
 from .store import Store
 
 # Options that are about the module's work, not about the machine.
-_NOT_THE_MACHINE = ("state", "again", "config", "tags", "host_keys")
+_NOT_THE_MACHINE = ("state", "again", "config", "tags", "host_keys", "pool")
 
 
 class ServerError(SlipwayError):
@@ -85,8 +85,14 @@ class Server:
 
     def wanted(self, old: entry.Entry | None, options: Mapping[str, Any], now: float) -> entry.Entry | None:
         state = pool.state_of(old) if old and old.get("pool") else ""
+        if old and state == pool.TAKEN and options["tags"] and (owner := entry.foreign(old, options)):
+            raise ServerError(f"{options['mac']} is {owner} by now, a machine of the pool. Run this again.")
         if options["state"] == "absent":
-            return self.given_back(old, now) if old and state == pool.TAKEN else old if state else None
+            if not old or not options["pool"]:
+                return None
+            # An entry that was written by hand doesn't tell what is on the disks.
+            about = old.get("pool") or {"name": options["pool"], "failures": 0, "dirty": True}
+            return self.given_back({**old, "pool": about}, now) if pool.state_of(old) == pool.TAKEN else old
         if state in (pool.WIPING, pool.QUARANTINE):
             raise ServerError(
                 f"{options['mac']} is {old['name']} of the pool, and {state}. See the verbs pool and release."
@@ -104,6 +110,7 @@ class Server:
         fresh = self.armed(options, entry.new_nonce(options["mac"]), now)
         if old and old.get("pool"):  # its wipe needs the kernel's arguments too, or may not see all disks
             fresh["pool"] = {**old["pool"], "arguments": options["arguments"]}
+            fresh["answers"]["plan"] += "all_empty=yes\n"
         return entry.want(old, fresh, fresh, now, options["again"])
 
 

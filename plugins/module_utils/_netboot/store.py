@@ -59,13 +59,16 @@ class Store:
 
     @contextlib.contextmanager
     def change_all(self, dry: bool = False) -> Iterator[dict[str, Entry]]:
-        """All entries by name, with nobody else at them. Those that the caller replaces or adds are kept."""
+        """All entries by name, with nobody else at them. Those that the caller replaces, adds or removes stay so."""
         with self._locked():
             before = {name: entry for name in self.names() if (entry := self.read(name))}
             after = dict(before)
             yield after
-            for name in () if dry else (name for name in after if after[name] != before.get(name)):
-                self._write(self.path(name), json.dumps(after[name], indent=1, sort_keys=True) + "\n")
+            for name in () if dry else (name for name in {**after, **before} if after.get(name) != before.get(name)):
+                if name in after:
+                    self._write(self.path(name), json.dumps(after[name], indent=1, sort_keys=True) + "\n")
+                else:
+                    self.path(name).unlink()
                 self._tell_grub(name)
 
     def tell_grub(self) -> None:

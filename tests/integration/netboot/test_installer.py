@@ -175,6 +175,21 @@ def test_drivers_of_what_comes_late_or_has_no_name(machine: Machine) -> None:
     assert "mmc_block" in disks
 
 
+def test_a_machine_of_the_pool_is_taken_only_with_all_disks_empty(machine: Machine) -> None:
+    """It would be wiped whole when it is given back."""
+    disk, other = machine.disk("vda", 64), machine.disk("vdb", 32, removable=1)
+    subprocess.run(["mkfs.ext4", "-q", other], check=True)
+    tags = {"cluster": "prod"}
+    claim = {"name": "metal1", "labels": {}, "profile": "debian12", "address": "", "tags": tags}
+    machine.server.run("pxe_pool", machines={"rack1": {"mac": MAC, "labels": {}}}, claims=[claim])
+    machine.server.arm(tags=tags)
+    code, said = machine.boot()
+    assert (code, blank(disk)) == (1, True) and "/dev/vdb is not empty" in said, said
+    other.write_bytes(bytes(32 * MIB))
+    machine.server.arm(tags=tags, again=True)
+    assert machine.boot()[0] == 0
+
+
 def test_installs_the_image_and_the_seed(machine: Machine, image: Path) -> None:
     disk, other = machine.disk("vda", 64), machine.disk("vdb", 32)
     subprocess.run(["mkfs.ext4", "-q", other], check=True)

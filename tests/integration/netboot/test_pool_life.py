@@ -81,6 +81,10 @@ def pool() -> Iterator[Pool]:
 
 
 def test_site_claims_installs_and_joins_also_when_it_is_killed(pool: Pool) -> None:
+    # One that is on may be at work, with its entry lost.
+    (pool.lab.folder / "rack1.state").write_text("on\n")
+    assert "prod-gpu1 would be rack2 of the pool" in pool.good("site", "--check").output
+    (pool.lab.folder / "rack1.state").write_text("off\n")
     assert "prod-gpu1 would be rack1 of the pool" in pool.good("site", "--check").output
     assert pool.entries == []
     pool.kill("site", "TASK [Refuse addresses that are in use]")

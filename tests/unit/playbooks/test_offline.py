@@ -24,8 +24,9 @@ GIT = {"tool": "flux", "source": {"url": "http://127.0.0.1:9/apps.git"}}
     ],
     ids=["stage", "distribution", "git"],
 )
-def test_refused(tmp_path, changes, words):
-    state = {"hosts": [], "connected": [], "host_keys": {}, "record": {"rke2_version": "v1.35.7+rke2r1"}}
+@pytest.mark.parametrize("record", [{}, {"rke2_version": "v1.35.7+rke2r1"}], ids=["new", "built"])
+def test_refused(tmp_path, changes, words, record):
+    state = {"hosts": [], "connected": [], "host_keys": {}, "record": record}
     file = tmp_path / "machines.yml"
     file.write_text(json.dumps(inventory_document(state, public(changed()))))
     given = changed(inventory_file=str(file), release_check=False, **changes)

@@ -51,6 +51,10 @@ def install(server, name: str, last: str = "home") -> None:
     boot(server, last)
 
 
+def give_back(server, **options) -> dict:
+    return server.run("pxe_entry", mac=MAC, state="absent", pool="rack1", **options)
+
+
 def state(server) -> str:
     return ask(server, check=True)["machines"][0]["state"]
 
@@ -97,8 +101,9 @@ def test_a_claim_with_a_second_choice_makes_way(server):
 
 def test_nobody_gets_a_machine_before_it_is_wiped(server):
     install(server, "a-gpu1")
-    server.run("pxe_entry", mac=MAC, state="absent")
-    assert not server.run("pxe_entry", mac=MAC, state="absent")["changed"]
+    assert "is a-gpu1 of cluster a by now" in give_back(server, name="b-gpu1", tags={"cluster": "b"})["msg"]
+    assert give_back(server)["changed"]
+    assert not give_back(server)["changed"]
     assert "1 whose wipe has not ended (rack1)" in ask(server, "b-gpu1")["msg"]
     assert "of the pool, and wiping" in server.arm()["msg"]
     assert ask(server)["machines"][0]["needs_restart"]
@@ -135,6 +140,23 @@ def test_two_failures_in_a_row_lead_to_quarantine_and_release_leads_out(server):
     assert "rack1 is a-gpu1 of a. Give it back there" in ask(server, release=["rack1"])["msg"]
     assert state(server) == "taken"
     assert ask(server, release=["rack1"], force=True)["machines"][0]["state"] == "wiping"
+
+
+def test_the_variable_says_whether_a_machine_is_wiped_not_its_entry(server):
+    install(server, "a-gpu1")
+    assert server.run("pxe_entry", mac=MAC, state="absent")["entry"] == {}, "it has left the pool"
+    server.run("pxe_entry", mac=MAC, name="a-gpu1", state="local", tags={"cluster": "a"})
+    give_back(server)
+    assert boot(server) == "erase=yes\n"
+
+
+def test_another_mac_address_frees_no_machine(server):
+    install(server, "a-gpu1")
+    moved = {"rack1": {"mac": "02:00:00:00:00:99", "labels": GPU}}
+    assert f"rack1 is taken as {MAC}" in ask(server, "b-gpu1", pool=moved)["msg"]
+    assert "slipway_force" in ask(server, pool=moved, release=["rack1"])["msg"]
+    assert ask(server, pool=moved, release=["rack1"], force=True)["machines"][0]["state"] == "wiping"
+    assert [path.stem for path in server.entries.glob("*.json")] == ["02-00-00-00-00-99"]
 
 
 def test_a_declared_host_is_never_taken(server):

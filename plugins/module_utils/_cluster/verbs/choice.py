@@ -224,6 +224,8 @@ def reinstalled_host(hosts: Hosts, existing: Hosts, spec: Spec) -> Choice:
     host = next((each for each in hosts if each["name"] == name), {"boot": "", "exists": False})
     if host["boot"] != "pxe":
         return Choice(refusal=f"{name} is a VM made from an image. Use delete_host and add_host, which make a new one.")
+    if not host["exists"] and spec["classes"].get(host["class"], {}).get("claim"):
+        return Choice(refusal=f"{name} has no machine of the pool. add_host or site claims and installs one.")
     if host["exists"] and host["state"] not in ("", "installing", "ready"):
         words = f"{name} is a member of {spec['cluster']}: {host['role']}, state {host['state']}."
         return Choice(refusal=f"{words} Take it out with delete_host first.")

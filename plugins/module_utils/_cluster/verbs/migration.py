@@ -45,7 +45,7 @@ View = Mapping[str, Any]
 def stage_refusal(spec: Spec, record: Mapping[str, Any]) -> str:
     """Why no other verb may configure this cluster: it would change the stage without a look at the host names."""
     current, desired = record.get(STAGE) or "", spec["ingress_migration"] or ""
-    if not record.get("rke2_version") or current == desired:
+    if not (record.get("rke2_version") or record.get("distribution")) or current == desired:
         return ""
     return (
         f"slipway_ingress_migration is {desired or 'not set'}, and the cluster is at {current or 'no stage'}. Run"
