@@ -15,6 +15,9 @@
         rolespec_validate: false
         tasks_from: join
 
+- name: Let agents join by themselves
+  ansible.builtin.import_playbook: self_join.yml
+
 - name: Note which hosts have joined
   hosts: localhost
   gather_facts: false

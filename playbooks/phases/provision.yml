@@ -13,6 +13,11 @@
       ansible.builtin.include_tasks: tasks/write_boot_entries.yml
       when: slipway__run.boot_entries | length > 0
 
+    - name: Write the tickets of agents that join by themselves
+      ansible.builtin.include_tasks: tasks/write_tickets.yml
+      vars: {tickets: "{{ slipway__run.due_tickets }}"}
+      when: slipway__run.due_tickets | length > 0
+
     - name: Claim machines of the pool
       ansible.builtin.include_tasks: tasks/claim.yml
       when: slipway__run.may_claim

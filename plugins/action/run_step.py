@@ -9,14 +9,29 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ..module_utils._common.errors import SlipwayError, system_words
-from ..plugin_utils import backup, begin, connect, end, finish, mirror, plan, pool, provision, status, tags, verbs, view
+from ..plugin_utils import (
+    backup,
+    bake,
+    begin,
+    connect,
+    end,
+    finish,
+    mirror,
+    plan,
+    pool,
+    provision,
+    status,
+    tags,
+    verbs,
+    view,
+)
 from ..plugin_utils.run import ModuleFailed, Refusal, Run, note_phase
 
 # Each function that is defined there may be a step, by its own name. It changes the state of the run, which the task
 # registers as slipway__run.
 STEPS = {
     name: value
-    for module in (backup, begin, connect, end, finish, mirror, plan, pool, provision, status, tags, verbs)
+    for module in (backup, bake, begin, connect, end, finish, mirror, plan, pool, provision, status, tags, verbs)
     for name, value in vars(module).items()
     if getattr(value, "__module__", "") == module.__name__ and not name.startswith("_")
 }

@@ -120,6 +120,11 @@ OPTIONS = {
         "int",
     ),
     "user_data": option("cloud-init user-data for the first boot, of any kind that cloud-init knows."),
+    "join": flag("The image is a baked one, and the machine fetches its M(slipway.cluster.pxe_ticket) at first boot."),
+    "each_boot": flag("Once it was installed, B(overwrite its disk at each boot) from the network."),
+    "capture": option(
+        "Install nothing, and keep a copy of the machine's disk as the profile of this name, V(CLUSTER.IMAGE)."
+    ),
     "arguments": items("More kernel arguments for the installer."),
     "tags": option(
         [

@@ -56,6 +56,11 @@ profiles:
   type: list
   elements: str
   sample: [debian13]
+tickets:
+  description: Those of agents that join by themselves, as M(slipway.cluster.pxe_ticket) shows them.
+  returned: success
+  type: list
+  elements: dict
 summary:
   description: One line for each machine that says how far it is.
   returned: success
@@ -67,7 +72,7 @@ import time
 
 from ansible_collections.slipway.cluster.plugins.module_utils._common.formats import normalize_mac
 from ansible_collections.slipway.cluster.plugins.module_utils._common.options import option
-from ansible_collections.slipway.cluster.plugins.module_utils._netboot import entry, network
+from ansible_collections.slipway.cluster.plugins.module_utils._netboot import entry, network, ticket
 from ansible_collections.slipway.cluster.plugins.module_utils._netboot.module import run
 from ansible_collections.slipway.cluster.plugins.module_utils._netboot.server import Server
 
@@ -103,8 +108,9 @@ def list_entries(module):
         entries = [entry.public(entry.ask(each, asks), now) for each in found]
         summary = "\n".join(entry.line(each) for each in entries)
         if summary != module.params["seen"] or time.monotonic() > deadline:
-            profiles = sorted(server.config["profiles"])
-            return {"changed": False, "entries": entries, "profiles": profiles, "summary": summary}
+            tickets = [ticket.public(each) for each in map(server.tickets.read, server.tickets.names()) if each]
+            answer = {"entries": entries, "profiles": sorted(server.profiles()), "tickets": tickets}
+            return {"changed": False, **answer, "summary": summary}
         time.sleep(1)
 
 

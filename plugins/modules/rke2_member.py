@@ -49,7 +49,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.slipway.cluster.plugins.module_utils._common.distribution import DISTRIBUTIONS
 from ansible_collections.slipway.cluster.plugins.module_utils._common.module import run
 from ansible_collections.slipway.cluster.plugins.module_utils._common.options import flag, option
-from ansible_collections.slipway.cluster.plugins.module_utils._node import member
+from ansible_collections.slipway.cluster.plugins.module_utils._node import member, tokens
 from ansible_collections.slipway.cluster.plugins.module_utils._node.module import SERVER_OPTIONS, kubectl_of
 
 OPTIONS = {
@@ -146,6 +146,9 @@ def absent(module: AnsibleModule, kubectl: member.Kubectl, clock: member.Clock) 
     after = {"node": None, "node_password": False}
     if before != after and not module.check_mode:
         member.remove(kubectl, node, p["node"], clock)
+    if ids := tokens.list_ids(kubectl, p["node"]):
+        before["tokens"], after["tokens"] = ids, []
+        tokens.revoke(kubectl, [] if module.check_mode else ids)
     if p["etcd_leftovers"] and not module.check_mode:
         before["etcd_leftovers"], after["etcd_leftovers"] = member.drop_leftovers(kubectl, p["node"], p["address"]), []
     return outcome(before, after, None, clock)

@@ -17,6 +17,7 @@ from ansible import constants as C
 from ..module_utils._cluster import hosts as planned
 from ..module_utils._cluster.inventory import existing_members, inventory_errors, inventory_notes
 from ..module_utils._cluster.spec.advice import spec_notes
+from ..module_utils._cluster.spec.baking import BAKED, with_templates
 from ..module_utils._cluster.spec.check import spec_errors
 from ..module_utils._cluster.spec.check_plan import plan_errors
 from ..module_utils._cluster.spec.facts import facts_errors, facts_notes
@@ -55,6 +56,7 @@ def begin(run: Run, verb: str) -> None:
         "folder": tempfile.mkdtemp(prefix="slipway."),
         "nonce": "",
         "record": {},
+        BAKED: {},
         "notes": [],
         "silence": "",
         "announcement": "",
@@ -80,7 +82,9 @@ def check_cluster(run: Run) -> None:
     facts = _check(run, kind)
     # Only a user who has a boot server, or declares hosts for one, is asked for it.
     declared = [*run.spec["classes"].values(), *run.spec["hosts"].values()]
-    served = bool(run.groups.get("control_server")) or any(each["boot"] == "pxe" for each in declared)
+    served = bool(run.groups.get("control_server")) or any(
+        each["boot"] == "pxe" or each.get("join") == "boot" for each in declared
+    )
     run.state["boot_server"] = kind.asks_proxmox and run.has_proxmox and not run.state["offline"] and served
     run.state["found"] = {"vms": facts.get("vms", []), "foreign": facts.get("foreign", [])}
     run.state["used_vmids"] = facts.get("used_vmids", [])
@@ -145,12 +149,16 @@ def _check(run: Run, kind: Verb) -> dict[str, Any]:
         run.state.update(silence=listed["msg"], offline=_inventory_file(run) is not None)
         listed = {"vms": []}
     existing = listed.get("vms", [])
+    if "used_vmids" in listed and any(each["bake"] for each in spec["images"].values()):
+        baked = (run.state["record"] or run.store.read().get("record") or {}).get(BAKED, {})
+        run.learn(images=with_templates(spec, baked), **{BAKED: baked})
+        spec = run.spec
     proxmox: dict[str, Any] = {}
     plan: list[dict[str, Any]] = []
     if kind.builds and "used_vmids" in listed:
         extra = [] if static else wishes
         plan = _first_plan(spec, existing, listed["used_vmids"], extra)
-        proxmox = _ask_proxmox(run, plan)
+        proxmox = ask_proxmox(run, plan)
         if "nodes" in proxmox:  # how much memory is free, and which VMIDs are taken unseen
             plan = _first_plan(spec, existing, proxmox["used_vmids"], extra, proxmox["nodes"])
     release = _find_release(run, kind, static)
@@ -162,8 +170,7 @@ def _check(run: Run, kind: Verb) -> dict[str, Any]:
     _refuse_begun(run, errors_text(errors) or str(lock_error or ""))
     run.state["version"] = version
     if proxmox:
-        images = with_presets(spec, proxmox, plan)["images"]
-        run.learn(images={name: each for name, each in images.items() if each != spec["images"].get(name)})
+        learn_presets(run, proxmox, plan)
     if kind.builds or kind.installs:
         spec = run.spec
         wildcard = wildcard_address(spec["domain"], spec["network"]["dns"]) if spec["domain"] else ""
@@ -181,6 +188,13 @@ def _check(run: Run, kind: Verb) -> dict[str, Any]:
     return {**listed, "nodes": proxmox.get("nodes", {}), "used_vmids": [*listed.get("used_vmids", []), *hidden]}
 
 
+def learn_presets(run: Run, proxmox: Mapping[str, Any], plan: list[dict[str, Any]]) -> None:
+    """Note the images that nobody has described and that Proxmox VE lacks: they are their presets."""
+    images = with_presets(run.spec, proxmox, plan)["images"]
+    news = {name: each for name, each in images.items() if each != run.spec["images"].get(name)}
+    run.learn(images={**run.state.get("images", {}), **news})
+
+
 def _first_plan(
     spec: Mapping[str, Any], existing: list, used: list, wishes: list, nodes: Mapping[str, Any] | None = None
 ) -> list[dict[str, Any]]:
@@ -191,7 +205,8 @@ def _first_plan(
         return []  # spec_errors tells it
 
 
-def _ask_proxmox(run: Run, plan: list[dict[str, Any]]) -> dict[str, Any]:
+def ask_proxmox(run: Run, plan: list[dict[str, Any]]) -> dict[str, Any]:
+    """What new hosts of a plan need there, as proxmox_cluster_info tells it."""
     spec = run.spec
     new = [host["vmid"] for host in plan if not host["exists"] and host["boot"] == "image"]
     # One more VMID, for the cluster's record.

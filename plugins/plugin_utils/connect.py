@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible import constants as C
 
-from ..module_utils._cluster.host_variables import host_variables, power_switch
+from ..module_utils._cluster.host_variables import host_variables, power_switch, ticket_content
 from ..module_utils._cluster.hosts import (
     ON_SERVERS,
     SET_ASIDE,
@@ -43,7 +43,7 @@ GROUPS = (
     "slipway_leaving_balancers", "slipway_forget_servers", "slipway_forget_balancers", "slipway_certificate_outdated",
     "slipway_restored", "slipway_reboot_lock", "slipway_members", "slipway_updating", "slipway_verifier",
     "slipway_cut_off", "slipway_snapshot", "slipway_holders", "slipway_old_holders", "slipway_new_holders",
-    "slipway_retiring", "slipway_migrating", "slipway_taken_over",
+    "slipway_retiring", "slipway_migrating", "slipway_taken_over", "slipway_self_joining",
 )  # fmt: skip
 
 
@@ -57,6 +57,11 @@ def connect(run: Run) -> None:
         return
     scope = VERBS[run.state["verb"]].scope(run.state, run.spec)
     hosts = _hosts_to_reach(run, scope)
+    # delete_host alone tries them, to take Kubernetes off a machine that stays.
+    unreached = [host for host in hosts if host.get("joins_itself") and run.state["verb"] != "delete_host"]
+    hosts = [host for host in hosts if host not in unreached]
+    agents = [host["name"] for host in unreached if host["role"] == "agent"]
+    run.state["self_joining"] = [name for name in agents if not scope.targets or name in scope.targets]
     keys = _learn_keys(run, scope, hosts)
     silent = [name for name, each in keys.items() if each.get("skipped")]
     if silent:
@@ -171,6 +176,14 @@ def add_host(run: Run, host: str) -> dict[str, Any]:
         **_run_variables(run, planned),
         **told["variables"],
     }
+    if "slipway_self_joining" in groups:
+        variables["slipway_join"] = {
+            "content": ticket_content(variables, host),
+            "server": run.state["kubectl_host"] or next(name for name in run.names("server") if name in run.connected),
+            "boot_server": run.variable("boot_server"),
+            # For half of this time it is handed out, and the other half is left for the join.
+            "ttl": 0 if planned["each_boot"] else 2 * variables["slipway_node_timeout"],
+        }
     return {"add_host": {"host_name": host, "groups": groups, "host_vars": variables}}
 
 

@@ -15,12 +15,13 @@ import yaml
 from ..module_utils._cluster import hosts as planned
 from ..module_utils._cluster.addons import desired_addons
 from ..module_utils._cluster.host_variables import host_variables
-from ..module_utils._cluster.report import phase_seconds, report_hosts, report_notes, report_text
+from ..module_utils._cluster.report import phase_seconds, replay_words, report_hosts, report_notes, report_text
 from ..module_utils._cluster.spec.normal import distribution_in
 from ..module_utils._cluster.takeover import TAKING_OVER, list_candidates
 from ..module_utils._node.logs import masked
 from .addons import CHECKED, checked_values
 from .run import Refusal, Run, read_phases, real_path
+from .tickets import list_tickets
 
 # 401 is what a healthy API server says without credentials, unless anonymous requests are allowed.
 HEALTHY = (200, 401, 403)
@@ -168,6 +169,7 @@ def _report(run: Run, phases: list[dict[str, Any]]) -> dict[str, Any]:
     report["notes"] = [*state["notes"], *report_notes(report, state, seen, outdated, backup, age)]
     refusals = [f"site would refuse: {each}" for each in addons.get("refusals", [])]
     report["notes"] += [*refusals, *addons.get("notes", []), *probe.get("notes", [])]
+    report["notes"] += [f"{each['name']}: {replay_words(each)}" for each in list_tickets(run) if each["refused"]]
     report["next"] = _next_commands(run, report["kubeconfig"], backup)
     return report
 
@@ -208,7 +210,7 @@ def _next_commands(run: Run, kubeconfig: str, backup: dict[str, Any]) -> list[st
     if verb == "provision":
         file = run.spec["inventory_file"]
         return [f"{command}.configure" + (f" -e slipway_inventory_file={file}" if file else "")]
-    if verb == "preflight":
+    if verb == "preflight" or (verb == "bake" and not run.is_check):
         return [f"{command}.site"]
     if list_candidates(run.state["inventory"]) and not run.is_check:
         return [f"{command}.site --check --diff"]

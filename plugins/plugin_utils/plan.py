@@ -28,6 +28,7 @@ from ..module_utils._common.values import as_int
 from ..module_utils._node.release import ReleaseError
 from .addons import CHECKED, checked_values
 from .backup import choose_backup_server
+from .bake import plan_baking
 from .run import Refusal, Run, refuse
 from .tags import remove_seeds, tag_hosts
 from .verbs import check_balancers
@@ -286,9 +287,14 @@ def plan_verification(run: Run) -> None:
         for role in ("server", "agent")
     }
     joined = [host for host in run.hosts if host["state"] == "joined"]
+    # Nothing here brings an agent back that joins by itself, so only verify and its own join insist on it.
+    own = [host["name"] for host in joined if host["name"] in run.state.get("self_joining", ())]
+    made = [each["name"] for each in run.state.get("outcomes", []) if each["action"] == "created"]
+    is_verify = run.state["verb"] == "verify"
+    members["agent"] += [name for name in own if is_verify or name in (*made, *run.state.get("making", ()))]
     limited = limit_machines(joined, run.spec["limit"], run.cluster)
-    off = [host["name"] for host in limited if host["name"] not in run.connected]
-    if run.state["verb"] == "verify" and off:
+    off = [host["name"] for host in limited if host["name"] not in (*run.connected, *own)]
+    if is_verify and off:
         raise Refusal(
             f"Members of {run.cluster} that do not run: {', '.join(off)}. Switch them on (site does that for VMs), or"
             " take them out with delete_host."
@@ -302,7 +308,7 @@ def plan_verification(run: Run) -> None:
         probe = {
             **probe_options(run.spec),
             "nodes": [*members["server"], *members["agent"]],
-            "always": run.state["verb"] == "verify",
+            "always": is_verify,
             "wait_timeout": seconds(run.spec["verify"]["timeout"]),
         }
         run.tell({server: told_host(["slipway_verifier"], slipway_expected=expected, slipway_probe=probe)})
@@ -352,6 +358,7 @@ PLANS: dict[str, Callable[[Run], None]] = {
     "reboot": plan_rolling,
     "patch": plan_rolling,
     "repair": plan_repair,
+    "bake": plan_baking,
     "backup": choose_backup_server,
     "vip_drill": check_balancers,
 }

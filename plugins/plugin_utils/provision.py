@@ -8,6 +8,7 @@ from typing import Any
 from ..module_utils._cluster import hosts as planned
 from ..module_utils._cluster.hosts import limit_machines
 from ..module_utils._cluster.scope import limit_refusal
+from ..module_utils._cluster.spec.baking import IMAGE_ROLE
 from ..module_utils._cluster.spec.images import image_downloads, with_image_volumes
 from ..module_utils._cluster.spec.pool import list_claims
 from ..module_utils._cluster.spec.vm import vm_options
@@ -17,6 +18,7 @@ from ..module_utils._netboot.machines import uninstalled_machines
 from .begin import plan_hosts
 from .inventory import take_machines
 from .run import Refusal, Run, refuse
+from .tickets import first_boots
 
 IMAGE_SECONDS = 1800
 VM_SECONDS = 900
@@ -67,7 +69,8 @@ def provision(run: Run) -> None:
             run.proxmox("proxmox_vm_tags", cluster=run.cluster, states=dict.fromkeys(netbooted, "installing"))
         )
     volumes = {each["name"]: _fetch_image(run, each) for each in image_downloads(virtual, run.spec)}
-    vms = [vm_options(host, run.spec) for host in with_image_volumes(virtual, volumes)]
+    scripts = first_boots(run)
+    vms = [vm_options(host, run.spec, scripts.get(host["name"], "")) for host in with_image_volumes(virtual, volumes)]
     result: dict[str, Any] = {"results": [], "failed_vms": [], "vms": []}
     if run.has_proxmox:
         options = {"concurrency": CONCURRENCY, "wait_timeout": VM_SECONDS, "fail": False}
@@ -113,7 +116,7 @@ def _hosts_to_make(run: Run) -> list[dict[str, Any]]:
 
 def _refuse_taken_addresses(run: Run) -> None:
     """A cluster can't be built where another one answers."""
-    if any(vm["role"] != "record" for vm in run.state["existing"]):
+    if any(vm["role"] not in ("record", IMAGE_ROLE) for vm in run.state["existing"]):
         return
     # Hosts of bare metal go on after destroy, and are looked at when they are installed.
     metal = [host["name"] for host in run.hosts if host["metal"]]

@@ -15,6 +15,7 @@ from ..module_utils._cluster.status.text import status_text
 from ..module_utils._common.values import as_bool
 from .finish import write_report
 from .run import Run, real_path
+from .tickets import list_tickets
 
 
 def look_outside(run: Run) -> None:
@@ -88,7 +89,7 @@ def _gather_looks(run: Run) -> dict[str, Any]:
         "command": state["command"],
         "proxmox": {"asked": outside["asked"], "from_file": state["offline"], "problem": state["silence"]},
         # A user who declares no hosts that boot from the network has asked no boot server.
-        "boot_server": {"problem": silence, "machines": run.boot_machines},
+        "boot_server": {"problem": silence, "machines": run.boot_machines, "tickets": list_tickets(run)},
         "machines": run.hosts,
         "existing": state["existing"],
         "foreign": state["found"]["foreign"],

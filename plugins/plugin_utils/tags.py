@@ -33,7 +33,7 @@ def tag_hosts(run: Run, states: Mapping[str, str], roles: Mapping[str, str] | No
 
 def tag_new_hosts(run: Run) -> None:
     """Hosts that were reached for the first time are ready; add_host says so once they are prepared."""
-    if run.state["verb"] in ("add_host", "reinstall_host", "status", "plan"):
+    if run.state["verb"] in ("add_host", "reinstall_host", "bake", "status", "plan"):
         return
     early = [host["name"] for host in run.hosts if host["state"] not in ("ready", "joined", *SET_ASIDE)]
     learnt = [name for name, each in run.state["host_keys"].items() if each.get("keys")]
@@ -45,16 +45,17 @@ def note_ready(run: Run) -> None:
     early = ("", "installing", "ready") if run.state["verb"] == "reinstall_host" else ("", "installing")
     spares = [host["name"] for host in run.hosts if host["role"] == "spare" and host["state"] in early]
     remove_seeds(run)
-    tag_hosts(run, {name: "ready" for name in spares if name in run.connected and name in run.state["chosen"]})
+    own = [host["name"] for host in run.hosts if host.get("joins_itself") and host["name"] in run.state["started"]]
+    tag_hosts(run, {name: "ready" for name in spares if name in (*run.connected, *own) and name in run.state["chosen"]})
 
 
-def remove_seeds(run: Run) -> None:
+def remove_seeds(run: Run, booted: bool = False) -> None:
     """Take out what a VM needed for its first boot only; of one that has not finished it the seed stays."""
     if run.state["offline"]:
         return
     netbooted = {host["name"] for host in run.hosts if host["boot"] == "pxe"}
     made = {each["name"] for each in run.state.get("outcomes", []) if each["action"] == "created"} - netbooted
     seeded = made | {vm["name"] for vm in run.state["existing"] if (vm.get("config") or {}).get("seed")}
-    names = [name for name in run.connected if name in seeded]
+    names = [name for name in (*run.connected, *run.state.get("self_joining", ())) if name in seeded]
     if names:
-        run.note_change(run.proxmox("proxmox_seed", cluster=run.cluster, names=names))
+        run.note_change(run.proxmox("proxmox_seed", cluster=run.cluster, names=names, booted=booted))

@@ -13,6 +13,7 @@ from ..module_utils._cluster.verbs.convergence import told_host
 from .inventory import forget_machines
 from .run import Refusal, Run, refuse
 from .tags import tag_hosts
+from .tickets import ended_tickets, list_tickets
 
 # --- hosts that get a job
 
@@ -73,6 +74,9 @@ def delete_machines(run: Run) -> None:
     run.state["outcomes"] = others + outcomes
     # Else the next cluster of this name would take them for its members.
     everything = run.state["verb"] == "destroy"
+    run.state["ended_tickets"] = ended_tickets(
+        run, [each["name"] for each in list_tickets(run)] if everything else names
+    )
     run.state["boot_entries"] = [
         {**each, "entry": "absent", "pool": pool.get(each["mac"])}
         for each in run.boot_machines

@@ -9,6 +9,7 @@ from ..module_utils._cluster.spec.pool import list_claims
 from ..module_utils._cluster.verbs.table import VERBS
 from .run import Run, real_path
 from .stores import LOCK_SECONDS
+from .tickets import due_tickets
 
 
 def for_plays(run: Run) -> dict[str, Any]:
@@ -30,6 +31,7 @@ def for_plays(run: Run) -> dict[str, Any]:
         "batches": _batches(run),
         "has_pool": bool(spec["pool"]) and bool(run.state.get("boot_server")),
         "may_claim": bool(list_claims(run.hosts, spec)),
+        "due_tickets": due_tickets(run),
         "to_install": run.state.get("to_install", []),
         "replacing": run.state.get("replacing", []),
     }
@@ -43,7 +45,7 @@ def unproven(run: Run) -> list[str]:
         host["name"]
         for host in run.hosts
         if host["role"] in ("server", "agent", "loadbalancer")
-        if host["name"] in run.connected and host["state"] != "joined"
+        if host["name"] in (*run.connected, *run.state.get("self_joining", ())) and host["state"] != "joined"
     ]
 
 

@@ -10,6 +10,11 @@
   ansible.builtin.include_tasks: write_boot_entries.yml
   when: slipway__run.boot_entries | length > 0
 
+- name: Remove their tickets
+  ansible.builtin.include_tasks: write_tickets.yml
+  vars: {tickets: "{{ slipway__run.ended_tickets }}"}
+  when: slipway__run.ended_tickets | length > 0
+
 - name: Restart the machines of the pool that wait for their wipe
   slipway.cluster.pxe_pool:
   delegate_to: "{{ boot_server }}"

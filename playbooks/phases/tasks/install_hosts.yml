@@ -8,7 +8,7 @@
       spec: "{{ slipway__run.bare_metal }}"
       machines: "{{ slipway__run.to_install }}"
       known: "{{ slipway__run.boot_machines }}"
-      again: "{{ slipway__run.verb == 'reinstall_host' }}"
+      again: "{{ slipway__run.verb in ['reinstall_host', 'bake'] }}"
       wipe: "{{ slipway__run.verb == 'reinstall_host' }}"
   delegate_to: "{{ boot_server }}"
   become: true

@@ -80,6 +80,11 @@ VERBS: dict[str, Verb] = {
         may_ask=("slipway_upgrade_to", "slipway_max_reboots", *LOCKED),
         by=ADMINS,
     ),
+    "bake": Verb(
+        "Make the baked images anew where the cluster's version or their settings have changed.",
+        may_ask=("slipway_force", *LOCKED),
+        by=ADMINS,
+    ),
     "migrate_ingress": Verb(
         "Take the cluster to the declared stage on the way from ingress-nginx to Traefik.",
         may_ask=("slipway_confirm", *LOCKED),

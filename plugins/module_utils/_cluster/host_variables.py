@@ -10,10 +10,11 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._common.formats import minutes
+from .._node import configuration, service
 from . import hosts as planned
 from .rke2_host import rke2_settings
 from .spec.declared import in_inventory, wanted_role
-from .spec.mirror import node_images
+from .spec.mirror import baked_archives, node_images
 from .spec.normal import Spec, distribution_in
 from .spec.pool import find_power
 from .spec.windows import reboot_windows
@@ -134,7 +135,26 @@ def _rke2_options(host: Host, role: str, spec: Spec, state: State, node: Mapping
         **{f"rke2_{role}_{name}": value for name, value in options.items()},
         **{f"rke2_common_{name}": value for name, value in shared.items()},
         **{f"{name}_data_dir": data_dir for name in ("rke2_common", "rke2_backup", "rke2_restore", "kured")},
-        "rke2_common_images": node_images(spec, version) if version else [],
+        "rke2_common_images": (baked_archives if host.get("bakes") else node_images)(spec, version) if version else [],
+    }
+
+
+def ticket_content(variables: Mapping[str, Any], name: str) -> dict[str, Any]:
+    """The files that the role rke2_agent would write with these variables, as pxe_ticket takes them."""
+    given = {key: variables[f"rke2_agent_{key}"] for key in service.OPTIONS if f"rke2_agent_{key}" in variables}
+    options = service.read("agent", {**given, "node_name": name})
+    distribution, files = options["distribution"], options["files"]
+    url = configuration.register_url(options["endpoint"] or options["servers"][0]["address"], distribution)
+    registration = configuration.registration(options["config"], options["labels"], options["taints"], url)
+    beside = {
+        configuration.REGISTRATION: configuration.first_line(options) + configuration.to_yaml(registration),
+        configuration.BROUGHT: "".join(f"{path}\n" for path in sorted(files)),
+    }
+    texts = {**configuration.texts(options), **{f"{distribution.config_dir}/{key}": beside[key] for key in beside}}
+    return {
+        "files": {**files, **{path: text for path, text in texts.items() if text}},
+        "token_file": configuration.settings(options)["token-file"],
+        "unit": distribution.units["agent"],
     }
 
 

@@ -9,6 +9,7 @@ from typing import Any
 ACTIONS = {"unchanged": "ok", "unwell": "UNWELL", "created": "created", "updated": "changed", "failed": "FAILED"}
 SHOWN = ("name", "role", "class", "node", "vmid", "address", "state", "exists", "declared")
 KIB = 1024
+RENEW_WORDS = "Run bake; then replace each with delete_host and site, or with install: each_boot restart it."
 
 
 def phase_seconds(phases: Iterable[Mapping[str, Any]], end: float) -> list[dict[str, Any]]:
@@ -31,7 +32,8 @@ def trouble_of(host: Mapping[str, Any], nodes: Sequence[Mapping[str, Any]]) -> s
         return ""
     node = next((each for each in nodes if each["name"] == host["name"]), None)
     if node is None:
-        return "the cluster has no node of this name: site lets it join again"
+        way_out = "replace it with delete_host" if host.get("joins_itself") else "site lets it join again"
+        return f"the cluster has no node of this name: {way_out}"
     if not node["ready"]:
         return "its node is not Ready"
     return f"its etcd is unhealthy: {node['etcd_error']}" if node["etcd_error"] else ""
@@ -117,6 +119,10 @@ def _move_line(move: Mapping[str, Any], address: str) -> str:
     return f"{move['from']} gave {address} to {move['to']}: no answer for {move['outage_ms']} ms, {verdict}"
 
 
+def replay_words(ticket: Mapping[str, Any]) -> str:
+    return f"its token went to {ticket['used_by']}, and was asked for again by {', '.join(ticket['refused'])}: refused"
+
+
 def size_text(size: float) -> str:
     """`3.4 MiB`."""
     units = ["bytes", "KiB", "MiB", "GiB"]
@@ -148,6 +154,9 @@ def report_notes(
         notes.append(state["version_note"])
     if outdated:
         notes.append(f"the configuration of {', '.join(outdated)} differs from what is declared: run upgrade")
+    own = [host["name"] for host in state.get("hosts", []) if host.get("joins_itself") and host["state"] == "joined"]
+    if own and report["verb"] in ("upgrade", "reboot", "patch"):
+        notes.append(f"{', '.join(own)}: left out, as nobody logs in with join: boot. {RENEW_WORDS}")
     if report["foreign"]:
         notes.append(f"foreign copies, left alone: {', '.join(report['foreign'])}")
     if leaving and report["verb"] != "delete_host":

@@ -79,6 +79,12 @@ def reinstalled_host(state: State, spec: Mapping[str, Any]) -> Scope:
     return Scope(["rke2_server", *metal], NOBODY, allows_silence=True)
 
 
+def builders(state: State, spec: Mapping[str, Any]) -> Scope:
+    """The servers tell which version new nodes get."""
+    making = state.get("making") or []
+    return Scope(["rke2_server", *making], making or NOBODY)
+
+
 def restored_hosts(state: State, spec: Mapping[str, Any]) -> Scope:
     return Scope([host["name"] for host in state["hosts"] if host["name"] not in spec["restore_without"]])
 

@@ -27,7 +27,7 @@ def nocloud(
     `nics`: {mac, ip, gw, ip6, gw6} each; `ip` is ADDRESS/PREFIX or dhcp, `ip6` also auto. Without any address there is
     no network-config, and cloud-init falls back to DHCP on the first NIC.
     """
-    files = {"user-data": _user_data(_base_config(name, domain, user, ssh_keys), user_data)}
+    files = {"user-data": combine(_base_config(name, domain, user, ssh_keys), user_data)}
     network = _network_config(nics, dns, domain)
     if network:
         files["network-config"] = network
@@ -74,14 +74,17 @@ def _base_config(name: str, domain: str | None, user: str | None, ssh_keys: t.Se
     return "#cloud-config\n" + _yaml(config)
 
 
-def _user_data(base: str, extra: str | None) -> str:
-    """The caller's data comes second, so that it wins where both set the same key. It may be of any kind that
-    cloud-init knows (cloud-config, a script, include): cloud-init looks at its first line."""
+def combine(base: str, extra: str | None) -> str:
+    """Two texts for cloud-init as one. The caller's data comes second, so that it wins where both set the same key.
+
+    It may be of any kind that cloud-init knows (cloud-config, a script, include): cloud-init looks at its first line.
+    """
     if not extra:
         return base
     boundary = f"slipway-{hashlib.sha256(extra.encode()).hexdigest()[:32]}"
     message = MIMEMultipart(boundary=boundary)
-    for text, kind, name in ((base, "cloud-config", "slipway.cfg"), (extra, "plain", "user-data")):
+    first = "cloud-config" if base.startswith("#cloud-config") else "plain"
+    for text, kind, name in ((base, first, "slipway.cfg"), (extra, "plain", "user-data")):
         # ASCII stays readable on the CD; anything else is encoded as for mail.
         part = MIMEText(text, kind, "us-ascii" if text.isascii() else "utf-8")
         part.add_header("Content-Disposition", "attachment", filename=name)

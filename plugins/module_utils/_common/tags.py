@@ -14,7 +14,7 @@ OURS = "slipway"
 # On machines that a complete list named: when it no longer does, purge may delete them.
 DECLARED = "declared"
 STATES = ("installing", "ready", "joined", "leaving", "quarantined")
-ROLES = ("loadbalancer", "server", "agent", "spare", "record")
+ROLES = ("loadbalancer", "server", "agent", "spare", "record", "image")
 # On VMs that a boot server installs, not an image.
 NETBOOT = "boot.pxe"
 # Families of which a VM carries at most one tag.
@@ -124,8 +124,8 @@ def group_name(text: str) -> str:
 
 
 def groups_of(machine: t.Mapping[str, t.Any]) -> list[str]:
-    """Inventory groups of an owned machine; none for the cluster record, which is not a machine."""
-    if not machine["owned"] or machine["role"] == "record":
+    """Inventory groups of an owned machine; none for the cluster record and for images, which are no hosts."""
+    if not machine["owned"] or machine["role"] in ("record", "image"):
         return []
     groups = [group_name(f"cluster_{machine['cluster']}")]
     if machine["role"] in ROLE_GROUPS:

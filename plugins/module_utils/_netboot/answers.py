@@ -7,17 +7,20 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
-from .._common.nocloud import nocloud
+from .._common.nocloud import combine, nocloud
 from . import combustion
 
 _WORDS = ("name", "domain", "address", "gateway", "user", "locale", "keyboard", "time_zone", "password_hash")
 
 
-def answers(machine: Mapping[str, Any], profile: Mapping[str, Any], files_url: str, home: str) -> dict[str, str]:
+def answers(
+    machine: Mapping[str, Any], profile: Mapping[str, Any], files_url: str, home: str, join: str = ""
+) -> dict[str, str]:
     """The installer's plan, and the files of the first boot.
 
     `machine`: the options of the module pxe_entry. `profile`: as the role pxe_server has written it. `home`: the URL
-    that the new system calls back. A ValueError says why this machine can't be installed with this profile.
+    that the new system calls back. `join`: the script by which it joins. A ValueError says why this machine can't be
+    installed with this profile.
     """
     for key in _WORDS:
         # Combustion's script has some of them without quotes.
@@ -25,7 +28,7 @@ def answers(machine: Mapping[str, Any], profile: Mapping[str, Any], files_url: s
         if " " in value or not value.isprintable():
             raise ValueError(f"{key} must be one word, not {machine[key]!r}")
     if profile.get("answers") != "combustion":
-        first_boot = _cloud_init(machine, home)
+        first_boot = _cloud_init(machine, home, join)
     elif machine["user_data"]:
         raise ValueError(
             f"user_data is for images with cloud-init, and {machine['profile']} has answers for combustion"
@@ -58,7 +61,7 @@ def _plan(machine: Mapping[str, Any], profile: Mapping[str, Any], files_url: str
     return "".join(f"{key}={value}\n" for key, value in plan.items())
 
 
-def _cloud_init(machine: Mapping[str, Any], home: str) -> dict[str, str]:
+def _cloud_init(machine: Mapping[str, Any], home: str, join: str) -> dict[str, str]:
     """The same first boot as that of a VM on Proxmox VE. Language, clock, password and the call-back with the new SSH
     host keys are vendor-data, which the user's own data may override."""
     address, password = machine["address"], machine["password_hash"]
@@ -73,6 +76,7 @@ def _cloud_init(machine: Mapping[str, Any], home: str) -> dict[str, str]:
         },
         "chpasswd": {"expire": False, "list": [f"{machine['user']}:{password}"]} if password else None,
     }
+    config = "#cloud-config\n" + json.dumps({key: value for key, value in vendor.items() if value}, indent=1) + "\n"
     return nocloud(
         machine["name"],
         machine["domain"],
@@ -81,5 +85,5 @@ def _cloud_init(machine: Mapping[str, Any], home: str) -> dict[str, str]:
         [{"mac": machine["mac"], "ip": address or "dhcp", "gw": machine["gateway"] if address else None}],
         machine["dns"],
         machine["user_data"],
-        "#cloud-config\n" + json.dumps({key: value for key, value in vendor.items() if value}, indent=1) + "\n",
+        combine(config, join),
     )

@@ -3,7 +3,8 @@
 
 Pure functions from an entry (a dictionary, as it lies in its file) and a moment to a new entry. The one promise: an
 installer is given to a machine once for each time that somebody armed it, and a disk is touched once. Only an entry
-that `erases` a machine of the pool is given out at each boot until that is done.
+that `erases` a machine of the pool is given out at each boot until that is done, and one that was armed for
+`each_boot` arms itself again.
 """
 
 from __future__ import annotations
@@ -85,12 +86,39 @@ def due(entry: Entry, now: float) -> bool:
     return entry["state"] == "armed" or (entry["state"] == "offered" and now - entry["since"] <= OFFER_SECONDS)
 
 
+def repeats(entry: Entry, now: float) -> bool:
+    """Whether a machine that is installed at each boot is to be armed again, when it asks now.
+
+    Not before it was let at its disk once, which may be somebody's until then; nor for the boot into a new system.
+    """
+    is_new = entry["state"] == "installing" and entry["stage"] == "written"
+    return bool(entry.get("each_boot")) and bool(entry.get("owns_disk")) and not is_new and not due(entry, now)
+
+
+def rearm(entry: Entry, profile: Mapping[str, Any], files_url: str, now: float) -> Entry:
+    """The same installation with another nonce, over the last one, of the profile's newest disk."""
+    old, nonce = entry["nonce"], new_nonce(entry["mac"])
+    kept = {name: text.replace(old, nonce) for name, text in entry["each_boot"].items()}
+    # The installer takes the last of equal keys.
+    news = {**profile, **({"image": f"{files_url}/{profile['image']}"} if profile else {}), "wipe": "yes"}
+    plan = kept["plan"] + "".join(f"{key}={value}\n" for key, value in news.items())
+    return {
+        **entry,
+        **new(entry["mac"], "armed", now),
+        "nonce": nonce,
+        "arguments": [argument.replace(old, nonce) for argument in entry["arguments"]],
+        "image": profile.get("image", entry["image"]),
+        "answers": {**kept, "plan": plan},
+        "each_boot": kept,
+    }
+
+
 def for_grub(entry: Entry, now: float) -> str:
     """The kernel's arguments for signed GRUB, over TFTP, where everybody may ask. Empty: start from the disk.
 
     They hold no nonce; the installer asks for it.
     """
-    if not due(entry, now):
+    if not due(entry, now) and not repeats(entry, now):
         return ""
     open_to_all = [argument for argument in entry["arguments"] if not argument.startswith("slipway.nonce=")]
     return f"set arguments={shlex.quote(' '.join(open_to_all))}\n"
@@ -119,7 +147,8 @@ def go(entry: Entry, boot: str, now: float) -> Entry:
     """
     entry = current(entry, now)
     if entry["state"] == "offered" or (entry["state"] == "installing" and entry.get("erases")):
-        return reach({**with_pool(entry, dirty=True), "state": "installing", "since": now, "boot": boot}, "go", now)
+        begun = {"state": "installing", "since": now, "boot": boot, "owns_disk": True}
+        return reach({**with_pool(entry, dirty=True), **begun}, "go", now)
     if entry["state"] == "installing" and boot and entry.get("boot") == boot:
         return entry
     raise No(f"the entry is {entry['state']}; an installation is allowed once each time the machine is armed")
@@ -151,7 +180,7 @@ def home(entry: Entry, keys: Mapping[str, str], hostname: str, now: float) -> En
     entry = current(entry, now)
     if entry["state"] == "done" and entry.get("host_keys") == dict(keys):
         return entry
-    if entry["state"] != "installing" or entry.get("erases"):
+    if entry["state"] != "installing" or entry.get("erases") or entry.get("captures"):
         raise No(f"the entry is {entry['state']}")
     if not keys:
         raise No("the call-back names no SSH host key")
@@ -164,6 +193,13 @@ def wiped(entry: Entry, now: float) -> Entry:
     if not entry.get("erases") or entry["state"] not in ("installing", "done"):
         raise No(f"the entry is {entry['state']}, and no wipe has begun")
     return close(with_pool(entry, dirty=False), "done", now)
+
+
+def captured_name(entry: Entry) -> str:
+    """The profile that a machine's disk becomes, while the installer may send it."""
+    if not entry.get("captures") or entry["state"] != "installing":
+        raise No(f"the entry is {entry['state']}, and nobody waits for this disk")
+    return entry["captures"]
 
 
 def want(old: Entry | None, wish: Mapping[str, Any], fresh: Entry, now: float, again: bool) -> Entry:

@@ -25,6 +25,7 @@ PROGRAMS = {
     "/usr/bin/qemu-img": "qemu-utils",
     "/usr/sbin/sfdisk": "fdisk",
     "/usr/sbin/depmod": "kmod",
+    "/usr/bin/openssl": "openssl",
 }
 # UDP ports beside TFTP's, by mode.
 DHCP_PORTS = {"proxy": (67, 4011), "server": (67,), "external": ()}
@@ -44,7 +45,7 @@ def pxe_server_plan(
     link = link_with(address, facts or {})
     armed = f"{DATA}/files/install/grub/armed"
     udp = (69, *DHCP_PORTS.get(mode, ()))
-    tcp = (said["files_port"], said["boot_port"])
+    tcp = (said["files_port"], said["boot_port"], said["join_port"])
     images = {each["item"]["key"]: json.loads(each["stdout"])["image"] for each in fetched}
     profiles = {name: {**profile, **images.get(name, {})} for name, profile in said["profiles"].items()}
     files = [profile["image"] for profile in profiles.values() if "image" in profile]
@@ -80,6 +81,14 @@ def pxe_server_plan(
             "grub": armed if secure or said["arm64"] else "",
             "lease_file": f"{DATA}/dhcp/leases",
             "profiles": profiles,
+            "baked": f"{DATA}/files/baked",
+            "join": {
+                "listen": f"{address}:{said['join_port']}",
+                "url": f"https://{address}:{said['join_port']}/join",
+                # With the entries, since machines that were given the certificate need it on another control server.
+                "certificate": f"{DATA}/entries/join.crt",
+                "key": f"{DATA}/entries/join.key",
+            },
         },
     }
 

@@ -3,15 +3,17 @@
 
 from __future__ import annotations
 
+import functools
 import hashlib
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
 from .._common.errors import SlipwayError
-from . import entry, pool
+from . import entry, pool, ticket
 from .answers import answers
+from .baked import Baked
 from .store import Store
 
 # Options that are about the module's work, not about the machine.
@@ -32,9 +34,31 @@ class Server:
                 " group control_server of the inventory, or run setup_control_server to make one."
             ) from error
         self.entries = Store(self.config["entries"], self.config.get("grub"))
+        self.tickets = Store(self.entries.folder / ticket.FOLDER)
+
+    def profiles(self) -> dict[str, Any]:
+        return {**self.config["profiles"], **Baked(self.config.get("baked")).profiles()}
+
+    def join_script(self) -> Callable[[str], str]:
+        """Makes the first-boot script of an agent that joins by itself, from its nonce."""
+        if "join" not in self.config:
+            raise ServerError("this boot server hands out no tokens yet. Run setup_control_server again.")
+        join = self.config["join"]
+        return functools.partial(ticket.first_boot, join["url"], Path(join["certificate"]).read_text())
+
+    def stop_reinstalling(self, cluster: str, name: str, dry: bool) -> bool:
+        """Let a host keep its disk from now on; True when it was installed at each boot until now."""
+        with self.entries.change_all(dry) as entries:
+            found = {
+                key: {**each, "each_boot": {}}
+                for key, each in entries.items()
+                if each.get("each_boot") and (each["tags"].get("cluster"), each["name"]) == (cluster, name)
+            }
+            entries.update(found)
+        return bool(found)
 
     def profile(self, name: str) -> dict[str, Any]:
-        profiles = self.config["profiles"]
+        profiles = self.profiles()
         if name not in profiles:
             known = ", ".join(sorted(profiles)) or "none"
             raise ServerError(f"no profile is named {name}: there are {known}. See pxe_server_profiles.")
@@ -73,12 +97,18 @@ class Server:
 
     def armed(self, machine: Mapping[str, Any], nonce: str, now: float) -> entry.Entry:
         profile = self.profile(machine["profile"])
-        boot_url = self.config["boot_url"]
+        home = f"{self.config['boot_url']}/n/{nonce}/home"
+        join = self.join_script()(nonce) if machine["join"] else ""
+        given = answers(machine, profile, self.config["files_url"], home, join)
+        if machine["capture"]:
+            given = {"plan": given["plan"] + "capture=yes\n"}
         wish = {
             **_shown(machine),
             "image": profile["image"],
             "arguments": [*self._arguments(machine["mac"], nonce), *machine["arguments"]],
-            "answers": answers(machine, profile, self.config["files_url"], f"{boot_url}/n/{nonce}/home"),
+            "answers": given,
+            "each_boot": dict(given) if machine["each_boot"] else {},
+            "captures": machine["capture"] or "",
             "digest": _digest(machine, profile),
         }
         return entry.arm(machine["mac"], wish, nonce, now)

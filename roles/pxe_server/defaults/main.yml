@@ -16,3 +16,4 @@ pxe_server_mirror: ""
 pxe_server_package_archives: []
 pxe_server_files_port: 8067
 pxe_server_boot_port: 8068
+pxe_server_join_port: 8069

@@ -9,19 +9,24 @@ from __future__ import annotations
 import http.server
 import json
 import re
+import ssl
 import sys
+import threading
 import time
 import urllib.parse
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent))
 
-from _netboot import boot, entry, fat, network  # noqa: E402
+from _netboot import boot, entry, fat, network, ticket  # noqa: E402
+from _netboot.baked import Baked  # noqa: E402
 from _netboot.store import NAME, Store  # noqa: E402
 
 SEED = ("meta-data", "network-config", "user-data", "vendor-data")
 LARGEST_BODY = 64 * 1024
-LENGTH = re.compile(r"[0-9]{1,9}")
+# Of a disk that is sent: 64 MiB, which may grow a little when it is packed.
+LARGEST_PART = 65 << 20
+LENGTH = re.compile(r"[0-9]{1,15}")
 NONCE = re.compile(r"[0-9a-f]{44}")
 KEY = re.compile(r"(?:ssh-|ecdsa-|sk-)[a-z0-9@.-]+ [A-Za-z0-9+/=]+")
 UNKNOWN = "there is no such installation (any more)"
@@ -29,6 +34,10 @@ UNKNOWN = "there is no such installation (any more)"
 
 class Gone(Exception):
     """Nothing lies there."""
+
+
+class TooMuch(Exception):
+    """The body of a request is too large."""
 
 
 def host_keys(form: dict[str, str]) -> dict[str, str]:
@@ -41,6 +50,12 @@ def host_keys(form: dict[str, str]) -> dict[str, str]:
     return found
 
 
+def number(text: str) -> int:
+    if not LENGTH.fullmatch(text):
+        raise Gone
+    return int(text)
+
+
 class Service:
     """What each request means; knows nothing of HTTP."""
 
@@ -48,6 +63,8 @@ class Service:
         self.urls = {"boot": config["boot_url"], "files": config["files_url"]}
         self.lease_file = config.get("lease_file")
         self.entries = Store(config["entries"], config.get("grub"))
+        self.tickets = Store(self.entries.folder / ticket.FOLDER)
+        self.baked = Baked(config.get("baked"))
 
     def script(self, name: str, address: str) -> str:
         """The installer's script, while it is due and for the machine's own address only; else that of the disk."""
@@ -58,6 +75,8 @@ class Service:
             seen = network.owner(address, self.lease_file)
             if seen != old["mac"].lower():
                 raise entry.No(f"{address} belongs to {seen or 'nobody known'}")
+            if entry.repeats(old, time.time()):
+                old = entry.rearm(old, self.baked.profiles().get(old["profile"], {}), self.urls["files"], time.time())
             return entry.offer(old, address, time.time())
 
         try:
@@ -116,6 +135,50 @@ class Service:
         say(f"{self._with(nonce, lambda old: entry.wiped(old, time.time()))['name']} is wiped")
         return "ok\n"
 
+    def captures(self, nonce: str) -> str:
+        return entry.captured_name(self._entry(nonce))
+
+    def captured(self, nonce: str, form: dict[str, str]) -> str:
+        def finish(old: dict) -> dict:
+            if old["state"] == "done" and old.get("captures"):  # its answer was lost
+                return old
+            others = filter(None, map(self.entries.read, self.entries.names()))
+            needed = [each.get("image") for each in others if each["state"] in entry.OPEN]
+            sizes = (number(form.get(key, "")) for key in ("size", "raw_size"))
+            self.baked.finish(entry.captured_name(old), *sizes, needed)
+            return entry.close(old, "done", time.time())
+
+        say(f"the disk of {self._with(nonce, finish)['name']} is kept as an image")
+        return "ok\n"
+
+    def join(self, nonce: str, address: str) -> str:
+        """The ticket that a nonce opens, once."""
+        name, answers = self._ticket_name(nonce), []
+
+        def redeem(old: dict | None) -> dict:
+            if old is None:
+                raise Gone
+            if ticket.is_spent(old, nonce):
+                return ticket.refuse(old, address)
+            after, answer = ticket.redeem(old, nonce, address, time.time())
+            answers.append(answer)
+            return after
+
+        found = self.tickets.change(name, redeem)
+        if not answers:
+            say(f"refused: {address} asks for the token of {found['name']}, which {found['used_by']} has fetched")
+            raise entry.No(f"{found['used_by']} has fetched this token already")
+        say(f"{found['name']} at {address} has fetched its token")
+        return json.dumps(answers[0])
+
+    def _ticket_name(self, nonce: str) -> str:
+        if NONCE.fullmatch(nonce) and entry.fits(self.tickets.read(entry.owner(nonce)) or {}, nonce):
+            return entry.owner(nonce)
+        machine = self._entry(nonce)
+        if machine["state"] not in ("installing", "done"):
+            raise Gone
+        return ticket.file_name(machine["tags"].get("cluster", ""), machine["name"])
+
     def _entry(self, nonce: str) -> dict:
         machine = self.entries.read(entry.owner(nonce)) if NONCE.fullmatch(nonce) else None
         if machine is None or not entry.fits(machine, nonce):
@@ -160,18 +223,26 @@ class Handler(http.server.BaseHTTPRequestHandler):
         else:
             raise Gone
 
-    def write(self, parts: list[str]) -> None:
+    def body(self, largest: int) -> bytes:
         said = self.headers.get("Content-Length") or "0"
-        length = int(said) if LENGTH.fullmatch(said) else -1
-        if not 0 <= length <= LARGEST_BODY:
-            self.close_connection = True
-            self.send("too much\n", 413)
+        if not LENGTH.fullmatch(said) or int(said) > largest:
+            raise TooMuch
+        return self.rfile.read(int(said))
+
+    def form(self) -> dict[str, str]:
+        return dict(urllib.parse.parse_qsl(self.body(LARGEST_BODY).decode(errors="replace"), keep_blank_values=True))
+
+    def write(self, parts: list[str]) -> None:
+        if len(parts) == 5 and parts[0] == "n" and parts[2] == "part":
+            self.close_connection = True  # a stranger's part is not read
+            name = self.service.captures(parts[1])
+            self.service.baked.add_part(name, number(parts[3]), self.body(LARGEST_PART), parts[4])
+            self.send("ok\n")
             return
-        text = self.rfile.read(length).decode(errors="replace")
-        form = dict(urllib.parse.parse_qsl(text, keep_blank_values=True))
+        form = self.form()
         if len(parts) == 2 and parts[0] == "go":
             self.send(self.service.go(parts[1], form))
-        elif len(parts) == 3 and parts[0] == "n" and parts[2] in ("progress", "failed", "home", "wiped"):
+        elif len(parts) == 3 and parts[0] == "n" and parts[2] in ("progress", "failed", "home", "wiped", "captured"):
             self.send(getattr(self.service, parts[2])(parts[1], form))
         else:
             raise Gone
@@ -183,6 +254,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.send(UNKNOWN + "\n", 404)
         except entry.No as why:
             self.send(f"no: {why}\n", 409)
+        except TooMuch:
+            self.close_connection = True
+            self.send("too much\n", 413)
+        except ticket.NotYet:
+            self.send("there is no token yet: site or join_host leaves one\n", 503)
 
     def send(self, text: str | bytes, code: int = 200, **headers: str) -> None:
         body = text if isinstance(text, bytes) else text.encode()
@@ -197,9 +273,42 @@ class Handler(http.server.BaseHTTPRequestHandler):
         """Requests carry nonces, which have no place in a log; what matters is said by the service."""
 
 
+class JoinHandler(Handler):
+    """Tokens are handed out here alone, where there is TLS."""
+
+    def read(self, parts: list[str]) -> None:
+        raise Gone
+
+    def write(self, parts: list[str]) -> None:
+        form = self.form()
+        if parts != ["join"]:
+            raise Gone
+        self.send(self.service.join(form.get("nonce", ""), self.client_address[0]))
+
+
 class Server(http.server.ThreadingHTTPServer):
     daemon_threads = True
     request_queue_size = 128
+
+    def __init__(self, listen: str, handler: type[Handler]) -> None:
+        address, _colon, port = listen.rpartition(":")
+        super().__init__((address, int(port)), handler)
+
+    def handle_error(self, request, client_address) -> None:
+        error = sys.exc_info()[1]
+        if isinstance(error, OSError):  # such as a full disk, or a machine that was given another certificate
+            say(f"a request of {client_address[0]} has failed: {error}")
+        else:
+            super().handle_error(request, client_address)
+
+
+def serve_tickets(settings: dict) -> None:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(settings["certificate"], settings["key"])
+    server = Server(settings["listen"], JoinHandler)
+    # The handshake is left to each request's own thread, or a silent client would hold all others up.
+    server.socket = context.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
 
 
 def say(text: str) -> None:
@@ -210,8 +319,9 @@ def main(arguments: list[str]) -> None:
     config = json.loads(Path(arguments[0]).read_text())
     Handler.service = Service(config)
     Handler.service.entries.tell_grub()
-    address, _colon, port = config["listen"].rpartition(":")
-    server = Server((address, int(port)), Handler)
+    server = Server(config["listen"], Handler)
+    if "join" in config:
+        serve_tickets(config["join"])
     say(f"listening on {config['listen']}")
     server.serve_forever()
 

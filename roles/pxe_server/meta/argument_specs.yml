@@ -136,3 +136,7 @@ argument_specs:
         description: TCP port of the boot service.
         type: int
         default: 8068
+      pxe_server_join_port:
+        description: TCP port at which agents that join by themselves fetch their tokens, over TLS.
+        type: int
+        default: 8069

@@ -33,7 +33,7 @@
     that: __pxe_server_found.stdout_lines | length == 0
     fail_msg: >-
       On {{ inventory_hostname }} other programs use ports that the boot server needs: {{ __pxe_server_found.stdout_lines | join('; ') }}.
-      Stop them, use another machine, or choose other ports (pxe_server_files_port, pxe_server_boot_port).
+      Stop them, use another machine, or choose other ports (pxe_server_files_port, pxe_server_boot_port, pxe_server_join_port).
     quiet: true
 
 - name: Look for a firewall

@@ -26,10 +26,20 @@
     - {path: "{{ __pxe_server_plan.data }}/files/install/grub"}
     - {path: "{{ __pxe_server_plan.data }}/files/images"}
     - {path: "{{ __pxe_server_plan.data }}/entries", owner: "{{ __pxe_server_plan.user }}", mode: "0700"}
+    - {path: "{{ __pxe_server_plan.data }}/entries/tickets", owner: "{{ __pxe_server_plan.user }}", mode: "0700"}
+    - {path: "{{ __pxe_server_plan.config.baked }}", owner: "{{ __pxe_server_plan.user }}"}
     - {path: "{{ __pxe_server_plan.armed }}", owner: "{{ __pxe_server_plan.user }}"}
     - {path: "{{ __pxe_server_plan.data }}/dhcp", owner: "{{ __pxe_server_plan.user }}"}
   loop_control:
     label: "{{ item.path }}"
+
+# Machines are given the certificate itself, so it needs no name and no authority.
+- name: Make the key and the certificate for tokens
+  ansible.builtin.command:
+    argv: [/usr/sbin/runuser, --user, "{{ __pxe_server_plan.user }}", --, openssl, req, -x509, -nodes, -days, "36500",
+           -newkey, ec, -pkeyopt, "ec_paramgen_curve:P-256", -subj, /CN=slipway boot service,
+           -keyout, "{{ __pxe_server_plan.config.join.key }}", -out, "{{ __pxe_server_plan.config.join.certificate }}"]
+    creates: "{{ __pxe_server_plan.config.join.certificate }}"
 
 - name: Copy the programs
   ansible.builtin.copy:
@@ -48,7 +58,7 @@
     owner: root
     group: root
     mode: "0644"
-  loop: [boot, entry, fat, network, store]
+  loop: [baked, boot, entry, fat, network, store, ticket]
 
 # Check mode asks these programs what they would do, which an older release of them can't tell.
 - name: Say that the services would be renewed

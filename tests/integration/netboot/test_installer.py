@@ -10,6 +10,7 @@ import contextlib
 import functools
 import hashlib
 import http.server
+import json
 import os
 import shutil
 import subprocess
@@ -402,3 +403,27 @@ def test_too_small(machine: Machine) -> None:
     machine.server.arm()
     code, said = machine.boot()
     assert code == 1 and "too small" in said and blank(disk)
+
+
+def test_a_disk_that_was_sent_is_written_to_another_machine(machine: Machine, image: Path) -> None:
+    server, baked = machine.server, image.parent / "baked"
+    baked.mkdir()
+    server.write_config(**{**json.loads(server.config.read_text()), "baked": str(baked)})
+    server.kill()
+    server.start()
+    builder = machine.disk("sda", 150)
+    server.arm()
+    assert machine.boot()[0] == 0
+    with builder.open("r+b") as data:
+        data.seek(100 * MIB)
+        data.write(b"in the second part")
+    server.arm(capture="prod.node", again=True)
+    code, said = machine.boot()
+    assert (code, server.state()) == (5, "done"), said
+    sent = builder.read_bytes()
+    assert len(partitions(builder)) == 1 and b"instance-id" not in sent, "the builder's first-boot data is gone"
+    copy = machine.disk("sdb", 200)
+    server.arm(profile="prod.node", again=True, disk={"name": "sdb"})
+    code, said = machine.boot()
+    assert code == 0, said
+    assert copy.read_bytes()[MIB : 140 * MIB] == sent[MIB : 140 * MIB] and len(partitions(copy)) == 2

@@ -8,9 +8,6 @@ from __future__ import annotations
 
 import json
 import os
-import random
-import signal
-import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -22,7 +19,6 @@ from tests.integration.netboot.verbs_lab import BOOT, VerbsLab
 from tests.lab.cluster import TOP
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
-DICE = random.Random(SEED)
 EXAMPLE = TOP / "examples/pool"
 # As variables of the tests, without their prefix.
 CI = {name[8:]: value for name, value in yaml.safe_load((EXAMPLE / "ci.yml").read_text()).items()}
@@ -48,19 +44,8 @@ class Pool(VerbsLab):
                 **{f"{x}_command": f"sh {switch} {x}" for x in ("on", "off", "status")},
             }
 
-    def run(self, verb: str, *arguments: str, **variables: Any):
-        return super().run(verb, *arguments, pool=self.machines, **variables)
-
-    def kill(self, verb: str, moment: str, **variables: Any) -> None:
-        """End a run without mercy, up to three seconds after a moment of its output."""
-        command, log = self.prepare(verb, pool=self.machines, **variables)
-        process, _stats = self.lab.start(*command, log=log)
-        while moment not in log.read_text():
-            assert process.poll() is None, log.read_text()[-6000:]
-            time.sleep(0.1)
-        time.sleep(DICE.uniform(0, 3))
-        os.killpg(process.pid, signal.SIGKILL)
-        process.wait(30)
+    def prepare(self, verb: str, *arguments: str, **variables: Any):
+        return super().prepare(verb, *arguments, pool=self.machines, **variables)
 
     def table(self) -> dict[str, str]:
         report = self.lab.folder / "pool.json"

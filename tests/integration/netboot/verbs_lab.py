@@ -4,17 +4,27 @@
 from __future__ import annotations
 
 import json
+import os
+import random
+import signal
 import subprocess
+import time
 from pathlib import Path
 from typing import Any
 
+from tests.integration.flows.test_flows import SEED
 from tests.lab.cluster import TOP, Lab, Run
 
+DICE = random.Random(SEED)
 CONTROL = "192.0.2.5"
 BOOT = f"http://{CONTROL}:8068"
+JOIN = f"https://{CONTROL}:8069/join"
+DATA = "/var/lib/slipway-pxe"
 # The lab's machines take the name of the file for that of a base.
 SERVICE = {
-    "listen": f"{CONTROL}:8068", "boot_url": BOOT, "files_url": BOOT, "entries": "/var/lib/slipway-pxe/entries",
+    "listen": f"{CONTROL}:8068", "boot_url": BOOT, "files_url": f"http://{CONTROL}:8067",
+    "entries": f"{DATA}/entries", "baked": f"{DATA}/files/baked",
+    "join": {"listen": f"{CONTROL}:8069", "url": JOIN, "certificate": f"{DATA}/join.crt", "key": f"{DATA}/join.key"},
     "profiles": {"debian13": {"image": "debian12", "sha256": "00", "size": 1, "raw_size": 1}},
 }  # fmt: skip
 
@@ -32,7 +42,9 @@ class VerbsLab:
         settings = json.dumps(SERVICE)
         self.lab.on(
             "control1",
-            f"sudo mkdir -p /etc/slipway-pxe {SERVICE['entries']};"
+            f"sudo mkdir -p /etc/slipway-pxe {DATA}/entries/tickets {DATA}/files/baked;"
+            f" sudo openssl req -x509 -nodes -newkey rsa -subj /CN=boot -keyout {DATA}/join.key -out {DATA}/join.crt;"
+            f" sudo systemd-run --unit files python3 -m http.server --directory {DATA}/files 8067;"
             f" echo '{settings}' | sudo tee /etc/slipway-pxe/config.json;"
             " sudo systemd-run --unit boot python3 -B $PWD/boot_service.py /etc/slipway-pxe/config.json",
         )
@@ -74,6 +86,17 @@ class VerbsLab:
         print(f"{run.seconds:5.0f} s  {log.name} {' '.join(arguments)}: {run.code}")
         return run
 
+    def kill(self, verb: str, moment: str, **variables: Any) -> None:
+        """End a run without mercy, up to three seconds after a moment of its output."""
+        command, log = self.prepare(verb, **variables)
+        process, _stats = self.lab.start(*command, log=log)
+        while moment not in log.read_text():
+            assert process.poll() is None, log.read_text()[-6000:]
+            time.sleep(0.1)
+        time.sleep(DICE.uniform(0, 3))
+        os.killpg(process.pid, signal.SIGKILL)
+        process.wait(30)
+
     def good(self, verb: str, *arguments: str, **variables: Any) -> Run:
         run = self.run(verb, *arguments, **variables)
         assert run.code == 0, run.output[-6000:]
@@ -85,7 +108,7 @@ class VerbsLab:
 
     @property
     def entries(self) -> list[dict[str, Any]]:
-        found = self.lab.on("control1", f"sudo find {SERVICE['entries']} -name '*.json' -exec cat {{}} +")
+        found = self.lab.on("control1", f"sudo find {SERVICE['entries']} -maxdepth 1 -name '*.json' -exec cat {{}} +")
         decoder, entries = json.JSONDecoder(), []
         while found.startswith("{"):
             entry, end = decoder.raw_decode(found)

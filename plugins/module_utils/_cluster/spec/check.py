@@ -12,6 +12,7 @@ from ..._common.distribution import DISTRIBUTIONS, distribution_of
 from ..._common.formats import minutes, parse_network, rke2_version
 from ..._common.values import Problem, SpecError, as_int, choose_from, natural_sort, nearest, plain, problem
 from ..verbs.members import MOST_SERVERS
+from .baking import baking_errors
 from .check_addons import gitops_errors, storage_errors
 from .check_images import image_errors
 from .check_network import endpoint_errors, inside, network_errors
@@ -71,6 +72,7 @@ def spec_errors(
         _hosts(spec),
         pool_errors(spec),
         image_errors(spec),
+        baking_errors(spec),
         machine_errors(spec, given),
         _rke2(spec, rke2),
         _registries(spec),

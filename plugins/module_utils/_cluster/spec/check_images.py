@@ -62,5 +62,5 @@ def _source(path: str, image: Mapping) -> Iterator[Problem]:
         yield problem(f"{path}.format", "only a download by url needs it", "remove it")
     if image["mirror"] and not image["preset"]:
         yield problem(f"{path}.mirror", "only a preset has files to mirror", "remove it, or set preset")
-    if image["storage"] and (image["volume"] or image["template"]):
+    if image["storage"] and (image["volume"] or image["template"] or image["bake"]):
         yield problem(f"{path}.storage", f"the {given[0]} names its storage already", "remove it")

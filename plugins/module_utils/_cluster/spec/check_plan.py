@@ -8,6 +8,7 @@ from typing import Any
 
 from ..._common.formats import CHECKS, normalize_mac, parse_address, parse_network
 from ..._common.values import Problem, SpecError, choose_from, plain, problem
+from .baking import is_baked
 from .declared import in_inventory, is_in, network_of
 from .normal import Spec, normalise
 from .placement import REQUIRED, sharing_words
@@ -91,6 +92,22 @@ def plan_errors(machines: Iterable[Mapping], spec: Mapping, profiles: Iterable[s
     return found + [each for machine in plan for each in _misplaced(machine, normal, paths[machine["name"]])]
 
 
+def builder_errors(builders: list, hosts: list, spec: Spec, profiles: list[str]) -> list[Problem]:
+    """What keeps VMs from being baked beside the planned hosts."""
+    found = []
+    for each in builders:
+        path = f"slipway_classes.{each['class']}.ip_offset"
+        taken = [other["address"] for other in [*builders, *hosts] if other is not each]
+        if each["address"] in (None, *taken, spec["endpoint"]["vip"], spec["network"]["gateway"]):
+            words = f"baking needs the class's next free address for a while, and {each['name']} gets none of its own"
+            found.append(problem(path, words, "leave room after the class's last host"))
+        if each["boot"] == "pxe" and each["profile"] not in profiles:
+            words = f"the boot server has no profile {each['profile']}"
+            fix = "add it to pxe_server_profiles and run setup_control_server"
+            found.append(problem(f"slipway_images.{each['bakes']}.bake", words, fix))
+    return found
+
+
 def _misplaced(machine: Mapping[str, Any], spec: Spec, path: str) -> Iterator[Problem]:
     """What is wrong with a machine's address or class."""
     name, address, class_name = machine["name"], machine["address"], machine["class"]
@@ -147,6 +164,9 @@ def _profiles(plan: list, profiles: Iterable[str], paths: Mapping[str, str], spe
         profile = machine["profile"]
         if machine["boot"] == "pxe" and not machine["exists"] and profile not in profiles:
             own = _host(machine, spec).get("image")
+            if is_baked(spec, image := own or spec["classes"][machine["class"]]["image"]):
+                yield problem(f"slipway_images.{image}", "it is not baked for the boot server yet", "run bake first")
+                continue
             path = paths[machine["name"]] if own else f"slipway_classes.{machine['class']}"
             fix = f"{choose_from(profile, profiles, 'profile')}; or add it to pxe_server_profiles and run"
             words = f"the boot server has no profile {profile}"

@@ -231,7 +231,11 @@ def _templates(spec: Spec, machine: Mapping, node: Mapping) -> Iterator[Lack]:
     if not machine["clone"]:
         return
     path = f"slipway_images.{machine['image']}.template"
-    wanted = pick_for(machine["node"], image_of(spec, machine["image"])["template"])
+    image = image_of(spec, machine["image"])
+    wanted = pick_for(machine["node"], image["template"])
+    if image["bake"] and not find_templates(wanted, machine["node"], node["all"]):
+        yield f"slipway_images.{image['name']}", "it is not baked for {} yet", "run bake first"
+        return
     yield from ((path, *lack) for lack in (find_lacks(wanted, machine, node["all"]) if wanted else [LEFT_OUT]))
     for vm in filter(find_slot, find_templates(wanted, machine["node"], node["all"])[:1]):
         size = vm["config"]["disks"][find_slot(vm)]["size"] or 0
@@ -243,7 +247,9 @@ def _templates(spec: Spec, machine: Mapping, node: Mapping) -> Iterator[Lack]:
 def _seeds(spec: Spec, machine: Mapping, node: Mapping) -> Iterator[Lack]:
     """First-boot data travels on a CD; the storage is chosen among all of the node."""
     storages = node.get("storages")
-    if storages is None or not machine["image"] or not image_of(spec, machine["image"])["user_data"]:
+    if storages is None or not machine["image"]:
+        return
+    if not image_of(spec, machine["image"])["user_data"] and not machine.get("joins_itself"):
         return
     if not any(_holds(storage, "iso") for storage in storages.values()):
         words = f"image {machine['image']} brings first-boot data, and no storage takes that as an ISO image on {{}}"

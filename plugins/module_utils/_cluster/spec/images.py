@@ -11,7 +11,7 @@ from ..._common.values import grouped, natural_sort, plain
 from .normal import Spec, normalise
 
 # One of them tells where an image comes from.
-SOURCES = ("preset", "url", "volume", "template")
+SOURCES = ("preset", "url", "volume", "template", "bake")
 
 
 def image_of(spec: Mapping[str, Any], name: str) -> dict[str, Any]:
@@ -22,7 +22,8 @@ def image_of(spec: Mapping[str, Any], name: str) -> dict[str, Any]:
     entry = {key: value for key, value in (spec["images"].get(name) or {}).items() if value is not None}
     preset = presets.PRESETS.get(entry.get("preset", ""))
     # A volume that was put there by hand under a preset's name is the same system.
-    known = preset or presets.PRESETS.get(name)
+    base = entry.get("bake")
+    known = preset or presets.PRESETS.get((spec["images"].get(base) or {}).get("preset") or base or name)
     mirror = entry.get("mirror") or spec.get("mirror")
     if mirror:
         entry |= {key: presets.mirrored(mirror, entry[key]) for key in ("url", "checksum_url") if entry.get(key)}
@@ -38,8 +39,10 @@ def image_of(spec: Mapping[str, Any], name: str) -> dict[str, Any]:
         "checksum_url": entry.get("checksum_url"),
         "format": entry.get("format"),
         "storage": storage,
-        "volume": entry.get("volume") or (None if download or template else f"{storage}:import/{name}.qcow2"),
+        "volume": entry.get("volume")
+        or (None if download or template or entry.get("bake") else f"{storage}:import/{name}.qcow2"),
         "template": template,
+        "bake": base,
         "download": download,
         "user_data": entry.get("user_data")
         or (

@@ -46,6 +46,15 @@ def node_images(spec: Spec, version: str) -> list[dict[str, str]]:
     return [each for name in spec["kubernetes"]["architectures"] for each in _node_images(spec, version, name)]
 
 
+def baked_archives(spec: Spec, version: str) -> list[dict[str, str]]:
+    """Those that go into a baked image: without a mirror the release's own."""
+    return node_images(spec, version) or _downloads(_release_files(spec, version, "amd64"), "amd64")
+
+
+def _downloads(found: list[tuple[str, str]], architecture: str) -> list[dict[str, str]]:
+    return [{"url": url, "checksum": f"sha256:{sums}", "architecture": architecture} for url, sums in found]
+
+
 def _release_files(spec: Spec, version: str, architecture: str, *more: str) -> list[tuple[str, str]]:
     """URL of each archive of images and of more files of the release, and of the list with its checksum."""
     release = f"{spec['kubernetes']['artifact_url']}/{quote(version, safe='')}"
@@ -60,7 +69,7 @@ def _node_images(spec: Spec, version: str, architecture: str) -> list[dict[str, 
     )
     archives += [f"{spec['mirror'].rstrip('/')}/{each['archive']}" for each in addon_images(spec, architecture)]
     found = [*_release_files(spec, version, architecture), *((each, f"{each}.sha256") for each in archives)]
-    return [{"url": url, "checksum": f"sha256:{sums}", "architecture": architecture} for url, sums in found]
+    return _downloads(found, architecture)
 
 
 def addon_images(spec: Spec, architecture: str) -> list[dict[str, str]]:
@@ -89,7 +98,8 @@ def mirror_content(spec: Spec, version: str, profiles: Mapping[str, Any] | None 
     files = [{"url": url, "checksum_url": sums} for url, sums in release]
     users = [*spec["classes"].values(), *spec["hosts"].values()]
     # Those that VMs are made from; the boot server's are its own affair.
-    images = natural_sort({each["image"] for each in users if each["image"] and each["boot"] != "pxe"})
+    names = {each["image"] for each in users if each["image"] and each["boot"] != "pxe"}
+    images = natural_sort({(spec["images"].get(name) or {}).get("bake") or name for name in names})
     files += [source for name in images if (source := _source(spec, name))]
     files += [{key: each[key] for key in ("url", "checksum")} for each in (profiles or {}).values()]
     charts = [spec["kured"]["chart_url"] or KURED_CHART_URL] if spec["kured"]["enabled"] else []

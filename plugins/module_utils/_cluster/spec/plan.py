@@ -15,6 +15,7 @@ from typing import Any
 from ..._common.formats import parse_address, parse_network
 from ..._common.tags import NETBOOT
 from ..._common.values import SpecError, as_bool, as_int, grouped, natural_key, natural_sort, plain
+from .baking import IMAGE_ROLE, profile_of
 from .declared import address_in, in_inventory, machine_name, network_of, pick_for, split_name, trailing_number
 from .images import image_of
 from .normal import Spec, normalise
@@ -67,6 +68,8 @@ class Planner:
 
     def _add_existing(self, machine: Mapping[str, Any]) -> None:
         role = str(machine.get("role") or "")
+        if role == IMAGE_ROLE and not machine.get("template") and machine.get(self.family):
+            self.taken_addresses.add(str(machine[self.family]))  # a bake that was killed has left it running
         if as_bool(machine.get("foreign")) or (role and role not in MACHINE_ROLES):
             return
         if machine.get("cluster") and str(machine["cluster"]) != self.cluster:
@@ -147,9 +150,9 @@ class Planner:
                 for member in members:
                     member.declared_by = member.declared_by or f"slipway_classes.{class_name}.count"
 
-    def _add(self, name: str, class_name: str, index: int, role: str = "") -> None:
+    def _add(self, name: str, class_name: str, index: int, role: str = "", host: Mapping | None = None) -> None:
         name = name or machine_name(self.cluster, class_name, index)
-        self.members[name] = Member(name, class_name, index, role)
+        self.members[name] = Member(name, class_name, index, role, host or {})
 
     def add_extra(self, wish: Mapping[str, Any]) -> None:
         """One more machine, as add_host asks for it; or a spare with the job that join_host gives it."""
@@ -176,7 +179,7 @@ class Planner:
                 f"slipway_target_hosts: {name} belongs to class {pattern[0]}, not {class_name} -> correct one of them"
             )
         index = pattern[1] if pattern else next(self.free_indexes(class_name))
-        self._add(name, class_name, index, str(wish.get("role") or "spare"))
+        self._add(name, class_name, index, str(wish.get("role") or "spare"), wish.get("host"))
 
     def machines(self, pve_nodes: Mapping[str, Any] | None = None) -> list[Machine]:
         seats = self._seats(pve_nodes)
@@ -247,6 +250,7 @@ class Planner:
         way_out = boot == "image" and any(nic["gateway"] for nic in nics)
         if boot == "pxe" and not metal:
             tags.append(NETBOOT)
+        joins_itself = each.get("join") == "boot" and role in ("agent", "spare")
         return {
             "name": member.name,
             "class": member.class_name,
@@ -254,6 +258,8 @@ class Planner:
             "role": role,
             "boot": boot,
             "metal": metal,
+            "joins_itself": joins_itself,
+            "each_boot": joins_itself and boot == "pxe" and each.get("install") == "each_boot",
             "declared": bool(member.declared_by),
             "declared_by": member.declared_by,
             "exists": bool(existing),
@@ -269,7 +275,7 @@ class Planner:
             "gateway6": network["gateway6"],
             "dns": list(network["dns"]),
             "mac": host.get("mac") or existing.get("mac"),
-            "profile": self._pick(member, "image") if boot == "pxe" else None,
+            "profile": profile_of(spec, self._pick(member, "image")) if boot == "pxe" else None,
             **{key: self._merged(member, key) for key in ("install_disk", "install_system")},
             "install_arguments": list(self._pick(member, "install_arguments", [])),
             "bridge": pick_for(node, self._pick(member, "bridge", network["bridge"])),
@@ -280,7 +286,7 @@ class Planner:
             "storage": pick_for(node, self._pick(member, "storage", spec["proxmox"]["storage"])),
             "image": image,
             "image_volume": image_of(spec, image)["volume"] if image else None,
-            "clone": plan_clone(image_of(spec, image)["template"], node, existing, pve_nodes) if image else None,
+            "clone": plan_clone(image_of(spec, image), node, existing, pve_nodes) if image else None,
             "vm": {**(each.get("vm") or {}), **(host.get("vm") or {})},
             "labels": {key: str(value) for key, value in labels.items()},
             # Where a VM runs, in the words of Kubernetes and of Proxmox VE's cloud controller and CSI driver.
@@ -347,14 +353,14 @@ def plan_machines(
     present = [plain(machine) for machine in existing or ()]
     planner = Planner(normal, present)
     planner.derive_indexes()
-    # A spare that is asked for by name shall not fill up its class's count; one without a name takes what is left.
+    # A spare that is asked for by name shall not fill up its class's count; others take what is left.
     wishes = [plain(wish) for wish in extra or ()]
     for wish in wishes:
-        if wish.get("name"):
+        if wish.get("name") and "host" not in wish:
             planner.add_extra(wish)
     planner.top_up()
     for wish in wishes:
-        if not wish.get("name"):
+        if not wish.get("name") or "host" in wish:
             planner.add_extra(wish)
     machines = sorted(planner.machines(plain(pve_nodes)), key=machine_order)
     _give_vmids(machines, normal, present, used_vmids or ())

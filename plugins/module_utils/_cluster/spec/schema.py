@@ -288,6 +288,16 @@ _CLASS = _dict(
         example={"gpu": "a100"},
         key_format="label_key",
     ),
+    join=_str(
+        "`boot`: agents from a baked image fetch their token from the boot server and join; nobody logs in to them.",
+        choices=("ssh", "boot"),
+        default="ssh",
+    ),
+    install=_str(
+        "`each_boot`: new agents with `join: boot` and `boot: pxe` get their disk overwritten at each boot.",
+        choices=("once", "each_boot"),
+        default="once",
+    ),
     vmid_start=_int("Lowest VMID of this class.", 100, 999999999, default_text="`slipway_proxmox.vmid_start`"),
     **_HARDWARE,
 )
@@ -512,7 +522,7 @@ VARIABLES: dict[str, Field] = {
         _dict(
             preset=_str(
                 "A known cloud image, downloaded with its checksum and prepared for the first boot. Either this,"
-                " `url`, `volume` or `template`.",
+                " `url`, `volume`, `template` or `bake`.",
                 example="debian13",
             ),
             mirror=_str("Where to fetch the preset's files instead of its own server.", "url"),
@@ -533,6 +543,12 @@ VARIABLES: dict[str, Field] = {
                 example="local:import/debian13.qcow2",
             ),
             template=_str("VMID or name of a VM template to clone.", example=9000, by_node=True),
+            bake=_str(
+                "The image, or the boot server's profile, from which the verb `bake` makes this one.",
+                "label",
+                example="debian13",
+            ),
+            disk=_int("GiB of the disk that is baked.", 1, 65536, default_text="12, or the smallest VM's"),
             storage=_str("Storage to download to.", "storage", default_text="`slipway_proxmox.image_storage`"),
             user_data=_str(
                 "cloud-init user-data for the first boot, without secrets; it must install the guest agent unless the"
@@ -978,7 +994,10 @@ VARIABLES: dict[str, Field] = {
         " nothing brings back.",
         default=False,
     ),
-    "slipway_force": _bool("`release`: also machines that a cluster has, which is gone for good.", default=False),
+    "slipway_force": _bool(
+        "`release`: also machines that a cluster has, which is gone for good. `bake`: all images anew.",
+        default=False,
+    ),
     "slipway_bootstrap": _bool("Start a new cluster although traces of an earlier one were found.", default=False),
     "slipway_purge": _int(
         "`site` also deletes hosts that were declared by name and no longer are: this many, or none.",

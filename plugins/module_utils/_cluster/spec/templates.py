@@ -25,10 +25,17 @@ def find_slot(vm: Mapping[str, Any]) -> str | None:
     return next((slot for slot in SLOTS if slot in drives and drives[slot]["options"].get("media") != "cdrom"), None)
 
 
-def plan_clone(template: Any, node: str | None, existing: Mapping, nodes: Mapping[str, Any]) -> dict[str, Any] | None:
+def plan_clone(
+    image: Mapping[str, Any], node: str | None, existing: Mapping, nodes: Mapping[str, Any]
+) -> dict[str, Any] | None:
     """The source of a machine and the place of its disk. One that exists tells that itself, and needs no template."""
+    template = image["template"]
     vm = existing or next(iter(find_templates(pick_for(node, template), node, nodes)), {})
-    return {"source": None if existing else vm.get("vmid"), "slot": find_slot(vm) or SLOTS[0]} if template else None
+    return (
+        {"source": None if existing else vm.get("vmid"), "slot": find_slot(vm) or SLOTS[0]}
+        if template or image["bake"]
+        else None
+    )
 
 
 def find_lacks(wanted: str, machine: Mapping[str, Any], nodes: Mapping[str, Any]) -> Iterator[tuple[str, str]]:

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..._common.formats import parse_address
+from ..._common.nocloud import combine
 from ..._common.values import SpecError, plain
 from ..._proxmox.vm.changes import CREATION_DEFAULTS
 from ..._proxmox.vm.desired import BOOT_DISK
@@ -20,8 +21,11 @@ NETBOOT_ORDER = (BOOT_DISK, "net0")
 YIELDING = {"onboot": "onboot", "agent": "agent", "serial": "serial0", "rng": "rng0"}
 
 
-def vm_options(machine: Mapping[str, Any], spec: Mapping) -> dict[str, Any]:
-    """One element of proxmox_vms.vms. What the user leaves to Proxmox is left out, so that it is never compared."""
+def vm_options(machine: Mapping[str, Any], spec: Mapping, script: str = "") -> dict[str, Any]:
+    """One element of proxmox_vms.vms. What the user leaves to Proxmox is left out, so that it is never compared.
+
+    script is run at the first boot of a VM from an image, beside all other first-boot data.
+    """
     normal = normalise(spec)
     machine = plain(machine)
     name = machine["name"]
@@ -68,6 +72,8 @@ def vm_options(machine: Mapping[str, Any], spec: Mapping) -> dict[str, Any]:
         # One that is still to be installed starts when the boot server knows it.
         "state": "present" if netboot and machine["state"] == "installing" else "started",
     }
+    if script and not netboot:
+        options["cloud_init"]["vendor_data"] = combine(script, options["cloud_init"].get("vendor_data"))
     said = extra.get("config") or {}
     options.update({name: None for name, key in YIELDING.items() if key in said})
     return _without_none(_as_clone(machine, {**options, **extra}) if clone else {**options, **extra})
@@ -94,7 +100,7 @@ def _netboot(machine: Mapping[str, Any], extra: dict[str, Any]) -> dict[str, Any
     """What is special to a VM that a boot server installs: it has an empty disk, and no drive for cloud-init."""
     addresses = ",".join(f"{key}={value}" for key, value in _first_addresses(machine).items())
     return {
-        "boot": list(NETBOOT_ORDER),
+        "boot": list(reversed(NETBOOT_ORDER) if machine.get("each_boot") else NETBOOT_ORDER),
         # Without one, OVMF doesn't boot from the network.
         "rng": "/dev/urandom",
         # Lists and inventories read the address there; the VM itself does not.

@@ -11,6 +11,7 @@ from ..._common.tags import tag_value
 from ..._common.values import SpecError, natural_sort
 from ..._node.reboot_lock import ANNOTATION, entries_of, has_expired
 from ..hosts import holds_vip
+from ..spec.baking import BAKED
 from ..spec.normal import reworded
 from ..spec.schema import DAYS
 from ..spec.windows import reboot_windows
@@ -34,7 +35,8 @@ def cluster_status(looks: Looks) -> dict[str, Any]:
         "cluster": given["spec"]["cluster"],
         "at": given["at"],
         "proxmox": {**given["proxmox"], "uncompared": uncompared(given)},
-        "boot_server": {"problem": given["boot_server"]["problem"]},
+        "boot_server": {"problem": given["boot_server"]["problem"], "replays": _replays(given)},
+        "images": [{"name": name, "version": each["version"]} for name, each in record.get(BAKED, {}).items()],
         "kubernetes": {
             "available": bool(given["members"].get("available")),
             "asked": str(given["members"].get("asked") or ""),
@@ -63,6 +65,11 @@ def cluster_status(looks: Looks) -> dict[str, Any]:
     document["health"] = next((grade for grade in ("trouble", "attention") if grade in grades), "healthy")
     document["next"] = next_commands(document, given["command"])
     return document
+
+
+def _replays(looks: Looks) -> list[dict[str, Any]]:
+    tickets = looks["boot_server"].get("tickets", [])
+    return [{key: each[key] for key in ("name", "used_by", "refused")} for each in tickets if each["refused"]]
 
 
 def _foreign(machine: Mapping[str, Any]) -> dict[str, Any]:

@@ -18,6 +18,8 @@ Looks = Mapping[str, Any]
 Row = dict
 
 SSH = "Failed to connect to the host via ssh: "
+# The label of nodes that Karpenter makes and deletes.
+AUTOSCALED = "karpenter.sh/nodepool"
 MEMBERS = ("server", "agent")
 
 
@@ -38,6 +40,7 @@ def rows(looks: Looks) -> list[Row]:
     nodes = by_name(looks["members"].get("nodes"))
     found = [_row(machine, looks, nodes) for machine in looks["machines"]]
     strangers = [node for name, node in nodes.items() if name not in {row["name"] for row in found}]
+    strangers = [node for node in strangers if AUTOSCALED not in (node.get("labels") or {})]
     return found + [_stranger(node, looks) for node in sorted(strangers, key=lambda node: natural_key(node["name"]))]
 
 

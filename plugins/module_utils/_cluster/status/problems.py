@@ -11,6 +11,8 @@ from typing import Any
 
 from ..._common.formats import parse_moment
 from ..._common.values import grouped
+from ..report import RENEW_WORDS, replay_words
+from ..verbs.upgrade import version_key
 
 Document = Mapping[str, Any]
 Problem = dict
@@ -211,8 +213,21 @@ def _drift(document: Document) -> Iterator[Problem]:
     pairs = [((each["verb"], each["text"]), each["machine"]) for each in document["others"]]
     for (verb, text), names in grouped(pairs).items():
         cold = (f"needs a cold start: {text}", "reboot does it, one by one")
-        words = cold if verb == "reboot" else (text, "upgrade does it, one node at a time")
-        yield problem("attention", ", ".join(names), *words)
+        ways = {"upgrade": "upgrade does it, one node at a time", "bake": RENEW_WORDS}
+        yield problem("attention", ", ".join(names), *(cold if verb == "reboot" else (text, ways[verb])))
+
+
+def _baking(document: Document) -> Iterator[Problem]:
+    servers = [row["version"] for row in document["machines"] if row["role"] == "server" and row["node"]]
+    running = min(servers, key=version_key, default="")
+    for each in document["images"]:
+        if running and each["version"] != running:
+            age = "older" if version_key(each["version"]) < version_key(running) else "newer"
+            words = f"is {age} than the cluster: it has {each['version']}, the servers run {running}"
+            yield problem("attention", f"image {each['name']}", words, "run bake")
+    for each in document["boot_server"]["replays"]:
+        fix = "somebody else has read its nonce; if it has not joined, they may have: look at the nodes, and replace it"
+        yield problem("attention", each["name"], replay_words(each), fix)
 
 
 def _addons(document: Document) -> Iterator[Problem]:
@@ -246,4 +261,16 @@ def _others(document: Document) -> Iterator[Problem]:
 
 
 # In the order in which they explain each other.
-CHECKS = (_outside, _kubernetes, _etcd, _endpoint, _machines, _certificates, _reboots, _addons, _drift, _others)
+CHECKS = (
+    _outside,
+    _kubernetes,
+    _etcd,
+    _endpoint,
+    _machines,
+    _certificates,
+    _reboots,
+    _addons,
+    _drift,
+    _baking,
+    _others,
+)

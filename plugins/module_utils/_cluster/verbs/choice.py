@@ -10,6 +10,7 @@ from typing import Any
 from ..._common.tags import DECLARED
 from ..._common.values import natural_key, plain
 from ..hosts import holders, limit_machines
+from ..spec.baking import IMAGE_ROLE
 from ..spec.declared import in_inventory
 from ..spec.normal import Spec, normalise
 from .members import delete_errors, join_errors, joining
@@ -47,9 +48,18 @@ def no_hosts(hosts: Hosts, existing: Hosts, spec: Spec) -> Choice:
     return Choice()
 
 
+def no_builders(hosts: Hosts, existing: Hosts, spec: Spec) -> Choice:
+    """They are planned later. Without an image to bake or to delete, the user has meant something else."""
+    if any(each["bake"] for each in spec["images"].values()) or any(vm["role"] == IMAGE_ROLE for vm in existing):
+        return Choice()
+    return Choice(refusal="No image is to be baked. Declare one, such as slipway_images: {node: {bake: debian13}}.")
+
+
 def inventory_refusal(verb: str, spec: Spec) -> str:
     """Verbs that make machines have nothing to do for those of the inventory; this says what to do instead."""
     named = [name for name in spec["target_hosts"] if in_inventory(spec["hosts"].get(name, {}))]
+    if verb == "bake" and all(map(in_inventory, spec["classes"].values())):
+        return "bake makes images for machines that are made from them, and those of the inventory exist already."
     if verb not in ("add_host", "reinstall_host") or not spec["classes"]:
         return ""
     if not named and not all(map(in_inventory, spec["classes"].values())):

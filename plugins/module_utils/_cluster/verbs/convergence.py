@@ -11,12 +11,13 @@ from ..._common.values import errors_text, natural_sort
 from ..._node.host import release
 from ..._node.reboot_lock import OWNER
 from ..hosts import ON_SERVERS, certificate_names, endpoint, peers
+from ..spec.baking import BAKED
 from ..spec.check_network import HOLDERS
 from ..spec.check_nodes import node_errors, node_notes
 from ..spec.mirror import node_images
 from ..spec.normal import Spec, distribution_in
 from ..spec.rke2_settings import rke2_machine_config
-from .upgrade import unlike
+from .upgrade import KUBELET_LAG, minor, unlike, version_key
 
 NOT_YET = "The machines can't become a cluster yet. Put this right and run again, or set slipway_node.checks: false."
 RENEWAL = "new certificate"
@@ -49,6 +50,7 @@ def convergence_plan(
             or (errors_text(errors, NOT_YET) if errors else "")
             or _limited_renewal(state, spec, installs, renewed)
             or _unlike_servers(state, spec, configs, nodes, installs)
+            or _unfit_images(state, version)
         ),
         "notes": [
             *node_notes(preflight, machines, spec),
@@ -150,6 +152,9 @@ def _told(state: Mapping[str, Any], members: Looks, renewed: Sequence[str], inst
         )
         for name in state["targets"]
     }
+    # Their tokens come from a server, and go through the boot server.
+    if servers & set(state["connected"]) and state.get("boot_server"):
+        told.update({name: told_host(["slipway_self_joining"]) for name in state.get("self_joining", ())})
     for name in renewed:
         # Its certificate lacks names of the end point, and RKE2 makes it when it starts.
         told.setdefault(name, told_host())["groups"].append("slipway_certificate_outdated")
@@ -181,6 +186,21 @@ def router_id(spec: Spec, record: Mapping[str, Any]) -> int | None:
     address = parse_address(spec["endpoint"]["vip"] or "")
     derived = int(address) % 256 if address is not None else 0
     return spec["loadbalancer"]["router_id"] or record.get("vrrp_router_id") or derived or None
+
+
+def _unfit_images(state: Mapping[str, Any], version: str) -> str:
+    """An agent that joins by itself keeps the version of its image, which Kubernetes' rules have to allow."""
+    for host in state["hosts"]:
+        if host["name"] not in state.get("self_joining", ()) or host["state"] == "joined":
+            continue
+        image = host["image"] or host["profile"].partition(".")[2]
+        has = state[BAKED].get(image, {}).get("version") or version
+        if version_key(has) > version_key(version) or minor(version) - minor(has) > KUBELET_LAG:
+            return (
+                f"{host['name']} can't join with {has} from the image {image}, as the cluster runs {version}. Run bake,"
+                " and replace the machine with delete_host -e slipway_replace=true."
+            )
+    return ""
 
 
 def _limited_renewal(state: Mapping[str, Any], spec: Spec, installs: Looks, renewed: Sequence[str]) -> str:

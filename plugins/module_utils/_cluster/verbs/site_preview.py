@@ -154,7 +154,8 @@ def left_to_others(looks: Looks) -> list[dict[str, str]]:
             found.append(step(name, "reboot", waiting))
         version = (nodes.get(name) or {}).get("version")
         if version and looks["version"] and version != looks["version"]:
-            found.append(step(name, "upgrade", f"{version} -> {looks['version']}"))
+            verb = "bake" if machine.get("joins_itself") else "upgrade"
+            found.append(step(name, verb, f"{version} -> {looks['version']}"))
         # Those names stand in the same file, and may be all that differs.
         if config_differs(name, looks) and not lacking_names(name, looks):
             found.append(step(name, "upgrade", "config.yaml differs from what is declared"))

@@ -42,6 +42,7 @@ VERBS = {
     "join_host": Verb(installs=True, takes=True, choose=choice.joining_hosts, scope=scope.joining_hosts),
     "delete_host": Verb(choose=choice.deleted_hosts, scope=scope.leaving_hosts),
     "reinstall_host": Verb(builds=True, choose=choice.reinstalled_host, scope=scope.reinstalled_host),
+    "bake": Verb(creates=True, installs=True, choose=choice.no_builders, scope=scope.builders),
     "upgrade": Verb(installs=True),
     "migrate_ingress": Verb(installs=True),
     "reboot": Verb(),

@@ -19,7 +19,7 @@ def set_states(client: Client, options: t.Mapping[str, t.Any], check: bool) -> d
     """What proxmox_vm_tags returns."""
     cluster = options["cluster"]
     wanted: dict[str, t.Mapping[str, str]] = {"state": options["states"], "role": options["roles"]}
-    known = {"state": STATES, "role": tuple(role for role in ROLES if role != "record")}
+    known = {"state": STATES, "role": tuple(role for role in ROLES if role not in ("record", "image"))}
     names = sorted({name for values in wanted.values() for name in values})
     action = f"set the states of machines of cluster {cluster}"
     with doing(action):
