@@ -5,8 +5,7 @@
   hosts: "{{ 'slipway_self_joining:!localhost' }}"
   gather_facts: false
   vars:
-    is_new: "{{ slipway_machine.state != 'joined' }}"
-    is_waiting: "{{ is_new and not ticket_before.ticket.used_by }}"
+    is_waiting: "{{ slipway_is_new and not ticket_before.ticket.used_by }}"
   module_defaults:
     slipway.cluster.pxe_ticket:
       cluster: "{{ slipway_cluster }}"
@@ -18,7 +17,7 @@
 
     - name: Leave its configuration on the boot server
       slipway.cluster.pxe_ticket:
-        content: "{{ slipway_join.content if is_new or slipway_machine.each_boot else {} }}"
+        content: "{{ slipway_join.content if slipway_is_new or slipway_machine.each_boot else {} }}"
       delegate_to: "{{ slipway_join.boot_server }}"
       become: true
       register: ticket_before
@@ -82,8 +81,8 @@
           slipway.cluster.rke2_member:
             node: "{{ inventory_hostname }}"
             data_dir: "{{ rke2_common_data_dir }}"
-            required: "{{ is_new }}"
-            wait_for: "{{ ['ready'] if is_new else [] }}"
+            required: "{{ slipway_is_new }}"
+            wait_for: "{{ ['ready'] if slipway_is_new else [] }}"
             wait_timeout: "{{ slipway_node_timeout }}"
             labels: "{{ rke2_agent_labels }}"
             default_labels: "{{ rke2_agent_default_labels }}"

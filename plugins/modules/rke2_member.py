@@ -146,7 +146,7 @@ def absent(module: AnsibleModule, kubectl: member.Kubectl, clock: member.Clock) 
     after = {"node": None, "node_password": False}
     if before != after and not module.check_mode:
         member.remove(kubectl, node, p["node"], clock)
-    if ids := tokens.list_ids(kubectl, p["node"]):
+    if ids := member.patiently(clock, lambda: tokens.list_ids(kubectl, p["node"])):
         before["tokens"], after["tokens"] = ids, []
         tokens.revoke(kubectl, [] if module.check_mode else ids)
     if p["etcd_leftovers"] and not module.check_mode:

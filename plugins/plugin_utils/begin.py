@@ -17,7 +17,7 @@ from ansible import constants as C
 from ..module_utils._cluster import hosts as planned
 from ..module_utils._cluster.inventory import existing_members, inventory_errors, inventory_notes
 from ..module_utils._cluster.spec.advice import spec_notes
-from ..module_utils._cluster.spec.baking import BAKED, with_templates
+from ..module_utils._cluster.spec.baking import BAKED, usable_profiles, with_templates
 from ..module_utils._cluster.spec.check import spec_errors
 from ..module_utils._cluster.spec.check_plan import plan_errors
 from ..module_utils._cluster.spec.facts import facts_errors, facts_notes
@@ -185,6 +185,8 @@ def _check(run: Run, kind: Verb) -> dict[str, Any]:
             )
         run.state["notes"] = list(map(distribution_in(spec).reword, notes))
     hidden = proxmox.get("hidden_vmids", [])
+    if verb == "repair" and spec["replace"] and "used_vmids" in listed:
+        proxmox = ask_proxmox(run, [])  # where the templates of successors are
     return {**listed, "nodes": proxmox.get("nodes", {}), "used_vmids": [*listed.get("used_vmids", []), *hidden]}
 
 
@@ -339,6 +341,7 @@ def plan_hosts(run: Run) -> None:
         # RKE2's configuration may hold secrets; who needs it reads the variables.
         run.state["hosts"] = [{**host, "rke2_config": {}} for host in hosts]
         profiles = run.boot_answer.get("profiles")
+        profiles = profiles and usable_profiles(spec, profiles, run.state[BAKED])
         _refuse_begun(run, errors_text(plan_errors(run.hosts, spec, profiles)) if kind.builds else "")
     run.state["was_joined"] = planned.was_joined(run.hosts, run.state["existing"])
     choice = kind.choose(run.hosts, run.state["existing"], spec)

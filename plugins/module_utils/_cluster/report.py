@@ -119,6 +119,23 @@ def _move_line(move: Mapping[str, Any], address: str) -> str:
     return f"{move['from']} gave {address} to {move['to']}: no answer for {move['outage_ms']} ms, {verdict}"
 
 
+def _self_joining_notes(verb: str, state: Mapping[str, Any]) -> list[str]:
+    """What a verb could not do for agents with join: boot."""
+    own = [host for host in state.get("hosts", []) if host.get("joins_itself") and host["role"] == "agent"]
+    members = ", ".join(host["name"] for host in own if host["state"] == "joined")
+    waiting = ", ".join(host["name"] for host in own if host["state"] != "joined")
+    if members and verb in ("upgrade", "reboot", "patch"):
+        return [f"{members}: left out, as nobody logs in with join: boot. {RENEW_WORDS}"]
+    if members and verb == "restore":
+        return [
+            f"{members}: left out, as nobody logs in with join: boot. Restart each, or its pod network goes by the old"
+            " data. Replace those with delete_host that are not Ready afterwards."
+        ]
+    if waiting and verb == "configure" and state["offline"]:
+        return [f"{waiting}: not joined, as join: boot needs the boot server. Run site"]
+    return []
+
+
 def replay_words(ticket: Mapping[str, Any]) -> str:
     return f"its token went to {ticket['used_by']}, and was asked for again by {', '.join(ticket['refused'])}: refused"
 
@@ -154,9 +171,7 @@ def report_notes(
         notes.append(state["version_note"])
     if outdated:
         notes.append(f"the configuration of {', '.join(outdated)} differs from what is declared: run upgrade")
-    own = [host["name"] for host in state.get("hosts", []) if host.get("joins_itself") and host["state"] == "joined"]
-    if own and report["verb"] in ("upgrade", "reboot", "patch"):
-        notes.append(f"{', '.join(own)}: left out, as nobody logs in with join: boot. {RENEW_WORDS}")
+    notes += _self_joining_notes(report["verb"], state)
     if report["foreign"]:
         notes.append(f"foreign copies, left alone: {', '.join(report['foreign'])}")
     if leaving and report["verb"] != "delete_host":

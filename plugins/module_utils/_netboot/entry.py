@@ -21,6 +21,8 @@ Entry = dict[str, Any]
 OFFER_SECONDS = 600
 # From the script to the question whether the disk may be touched.
 GO_SECONDS = 3600
+# From the installer's end until a machine that is installed at each boot has started from its disk for sure.
+REST_SECONDS = 900
 
 # Where the install environment lies, by the names under which iPXE asks for it.
 ENVIRONMENT = {"kernel": "install/vmlinuz", "initrd": "install/initrd.img"}
@@ -89,10 +91,14 @@ def due(entry: Entry, now: float) -> bool:
 def repeats(entry: Entry, now: float) -> bool:
     """Whether a machine that is installed at each boot is to be armed again, when it asks now.
 
-    Not before it was let at its disk once, which may be somebody's until then; nor for the boot into a new system.
+    Not before it was let at its disk once, which may be somebody's until then; nor when the installer has just sent it
+    to its disk, with a new system or with the old one untouched.
     """
-    is_new = entry["state"] == "installing" and entry["stage"] == "written"
-    return bool(entry.get("each_boot")) and bool(entry.get("owns_disk")) and not is_new and not due(entry, now)
+    if not entry.get("each_boot") or not entry.get("owns_disk") or due(entry, now):
+        return False
+    is_written = entry["state"] == "installing" and entry["stage"] == "written"
+    is_untouched = entry["state"] == "failed" and "go" not in entry["stages"]
+    return not (is_written or is_untouched) or now - max(entry["since"], entry.get("heard", 0)) > REST_SECONDS
 
 
 def rearm(entry: Entry, profile: Mapping[str, Any], files_url: str, now: float) -> Entry:
@@ -100,7 +106,7 @@ def rearm(entry: Entry, profile: Mapping[str, Any], files_url: str, now: float) 
     old, nonce = entry["nonce"], new_nonce(entry["mac"])
     kept = {name: text.replace(old, nonce) for name, text in entry["each_boot"].items()}
     # The installer takes the last of equal keys.
-    news = {**profile, **({"image": f"{files_url}/{profile['image']}"} if profile else {}), "wipe": "yes"}
+    news = {**profile, **({"image": f"{files_url}/{profile['image']}"} if profile else {}), "wipe": "own"}
     plan = kept["plan"] + "".join(f"{key}={value}\n" for key, value in news.items())
     return {
         **entry,

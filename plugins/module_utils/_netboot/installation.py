@@ -75,7 +75,8 @@ class Installation:
             "dns": machine["dns"],
             "user": ssh["user"],
             "ssh_keys": ssh["public_keys"],
-            "password_hash": self.password_hash,
+            # Everybody in the network can fetch a baked image.
+            "password_hash": None if machine.get("bakes") else self.password_hash,
             "user_data": system.get("user_data") or None,
             "disk": machine["install_disk"],
             "system_size": system.get("size"),

@@ -29,6 +29,11 @@ cat >/etc/slipway-join.json <<'END'
 END
 systemctl start --no-block slipway-join.service
 """
+# The boot service would take a pod for its machine, and give it the next installation and the token.
+KEEP_AWAY = "ExecStartPre=-ip rule add priority 8 to {} ipproto tcp dport {} prohibit\n"
+# An update that asks for a reboot would be lost by that reboot, and come again each day.
+UPDATERS = ("apt-daily-upgrade", "slipway-update")
+NEVER = "[Unit]\nConditionPathExists=!/\n"
 
 
 class NotYet(Exception):
@@ -75,8 +80,11 @@ def refuse(ticket: Ticket, address: str) -> Ticket:
     return {**ticket, "refused": list(dict.fromkeys([*ticket["refused"], address]))[:MOST_REFUSALS]}
 
 
-def redeem(ticket: Ticket, nonce: str, address: str, now: float) -> tuple[Ticket, dict[str, Any]]:
-    """(the ticket afterwards, the machine's answer: files by path, and the unit to start)."""
+def redeem(ticket: Ticket, nonce: str, address: str, now: float, ports: list[str]) -> tuple[Ticket, dict[str, Any]]:
+    """(the ticket afterwards, the machine's answer: files by path, and the unit to start).
+
+    ports: where the boot service listens, each as ADDRESS:PORT.
+    """
     content, token = ticket["content"], ticket["token"]
     if not content or not token or 0 < ticket["expires"] < now:
         raise NotYet
@@ -84,6 +92,9 @@ def redeem(ticket: Ticket, nonce: str, address: str, now: float) -> tuple[Ticket
     if ticket["each_boot"]:
         # Nobody is there to clear the old password at a boot, so it is the same one for as long as the token is.
         files[PASSWORD_FILE] = digest(f"password of {token}")[:32] + "\n"
+        rules = "".join(KEEP_AWAY.format(*each.rsplit(":", 1)) for each in ports)
+        for unit, text in {content["unit"]: f"[Service]\n{rules}", **dict.fromkeys(UPDATERS, NEVER)}.items():
+            files[f"/etc/systemd/system/{unit}.service.d/slipway-each-boot.conf"] = text
     return _tidy({**ticket, "used": digest(nonce), "used_by": address}), {"files": files, "unit": content["unit"]}
 
 

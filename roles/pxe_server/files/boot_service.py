@@ -64,6 +64,7 @@ class Service:
         self.lease_file = config.get("lease_file")
         self.entries = Store(config["entries"], config.get("grub"))
         self.tickets = Store(self.entries.folder / ticket.FOLDER)
+        self.ports = [each["listen"] for each in (config, config.get("join")) if each]
         self.baked = Baked(config.get("baked"))
 
     def script(self, name: str, address: str) -> str:
@@ -160,7 +161,7 @@ class Service:
                 raise Gone
             if ticket.is_spent(old, nonce):
                 return ticket.refuse(old, address)
-            after, answer = ticket.redeem(old, nonce, address, time.time())
+            after, answer = ticket.redeem(old, nonce, address, time.time(), self.ports)
             answers.append(answer)
             return after
 
@@ -315,6 +316,13 @@ def say(text: str) -> None:
     print(text, flush=True)
 
 
+def keep_grub_told(entries: Store) -> None:
+    """Whether a machine is due changes with time, too."""
+    while True:
+        time.sleep(60)
+        entries.tell_grub()
+
+
 def main(arguments: list[str]) -> None:
     config = json.loads(Path(arguments[0]).read_text())
     Handler.service = Service(config)
@@ -322,6 +330,7 @@ def main(arguments: list[str]) -> None:
     server = Server(config["listen"], Handler)
     if "join" in config:
         serve_tickets(config["join"])
+    threading.Thread(target=keep_grub_told, args=[Handler.service.entries], daemon=True).start()
     say(f"listening on {config['listen']}")
     server.serve_forever()
 

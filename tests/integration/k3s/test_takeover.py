@@ -84,7 +84,9 @@ def test_the_first_site_leaves_only_its_marks(home):
     assert "k3s runs there as declared" in home.run("site", "--check").output
     assert files(home) == before
     home.kill("site", "PLAY [Connect]", DICE.uniform(0, 2))
-    home.run("site")
+    # Once all have their marks, another site is the second one.
+    if not all(home.lab.on(name, "sudo ls /var/lib/slipway/claim.json; true") for name in NODES):
+        home.run("site")
     new = {line.split()[1] for _name, line in files(home) ^ before}
     assert {each for each in new if not each.startswith("/var/lib/slipway/")} == {
         "/etc/rancher/k3s/agent-token", "/etc/rancher/k3s/server-token"

@@ -139,6 +139,11 @@ def test_a_reboot_installs_again_and_the_node_stays(bakery: Bakery) -> None:
     after = bakery.node(name)["metadata"]
     assert (after["uid"], after["labels"]["data"]) == (before["uid"], "none")
     assert not (bakery.disk(name) / "srv/data").exists()
+    # As the packet of a pod, which the boot service would take for the machine's own.
+    route = "ip route get 192.0.2.5 from 10.42.9.9 iif eth0 ipproto tcp dport 8068 >/srv/route 2>&1"
+    bakery.lab.call("agent", name, "guest-exec", json.dumps({"path": "sh", "arg": ["-c", f"{route}; touch /srv/done"]}))
+    wait_for((bakery.disk(name) / "srv/done").exists, 10, "the route")
+    assert "Permission denied" in (bakery.disk(name) / "srv/route").read_text()
 
 
 def test_a_baked_agent_joins_in_half_the_time(bakery: Bakery) -> None:
@@ -151,6 +156,16 @@ def test_a_baked_agent_joins_in_half_the_time(bakery: Bakery) -> None:
         print(name, began, phases, bakery.node(name)["metadata"]["creationTimestamp"])
     bakery.good("delete_host", target_hosts="prod-plain1,prod-agent2", confirm="prod-plain1,prod-agent2")
     assert set(bakery.tickets()) == set(NODES[1:])
+
+
+def test_repair_replaces_a_dead_agent_from_the_image(bakery: Bakery) -> None:
+    name, before = "prod-agent1", bakery.node("prod-agent1")["metadata"]["uid"]
+    bakery.lab.call(
+        "agent", name, "guest-exec", json.dumps({"path": "systemctl", "arg": ["disable", "--now", "rke2-agent"]})
+    )
+    wait_for(lambda: not bakery.nodes[name], 120, "its node not being Ready", 2)
+    bakery.good("repair", target_hosts=name, replace=True, repair={"step_timeout": "10s"})
+    assert bakery.nodes == dict.fromkeys(NODES, True) and bakery.node(name)["metadata"]["uid"] != before
 
 
 def test_after_an_upgrade_the_image_is_baked_anew_and_a_reboot_takes_it(bakery: Bakery) -> None:

@@ -427,3 +427,19 @@ def test_a_disk_that_was_sent_is_written_to_another_machine(machine: Machine, im
     code, said = machine.boot()
     assert code == 0, said
     assert copy.read_bytes()[MIB : 140 * MIB] == sent[MIB : 140 * MIB] and len(partitions(copy)) == 2
+
+
+def test_each_boot_overwrites_its_own_disk_and_no_other(machine: Machine) -> None:
+    server = machine.server
+    machine.disk("sda", 64)
+    data = machine.disk("sdb", 128)
+    subprocess.run(["sfdisk", "-q", str(data)], input="start=2048\n", text=True, check=True)
+    before = data.read_bytes()
+    server.arm(each_boot=True, disk={"pick": "smallest"})
+    for _boot in range(2):
+        code, said = machine.boot()
+        assert code == 0, said
+        assert server.ask(f"/n/{server.entry()['nonce']}/home", {"pub_key_ed25519": "ssh-ed25519 AAAA"})[0] == 200
+    shutil.rmtree(machine.folder / "sys/block/sda")
+    code, said = machine.boot()
+    assert code == 1 and "/dev/sdb is not empty" in said and data.read_bytes() == before

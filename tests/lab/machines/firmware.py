@@ -79,7 +79,7 @@ def install(folder: Path, bases: dict[str, list[str]], boot: str, nonce: str) ->
     mine = f"{boot}/n/{nonce}"
     ask(f"{mine}/progress", stage="started")
     plan = dict(line.split("=", 1) for line in ask(f"{mine}/answer/plan").splitlines())
-    if (folder / "disk.json").exists() and plan["wipe"] != "yes" and "capture" not in plan:
+    if (folder / "disk.json").exists() and plan["wipe"] == "no" and "capture" not in plan:
         ask(f"{mine}/failed", text="/dev/sda is not empty: it holds a system. To overwrite it, run reinstall_host.")
         return REBOOT
     ask(f"{boot}/go/{nonce}", boot=Path("/proc/sys/kernel/random/uuid").read_text().strip())

@@ -116,7 +116,7 @@ def test_each_boot_installs_the_newest_image_with_the_same_node_password(boot) -
     (boot.folder / "baked/prod.node.json").write_text(json.dumps({**profile, "sha256": "22"}))
     install(boot, "progress")  # the power fails while it is written
     second = install(boot)
-    assert [(each["plan"]["wipe"], each["plan"]["sha256"]) for each in (first, second)] == [("no", "11"), ("yes", "22")]
+    assert [(each["plan"]["wipe"], each["plan"]["sha256"]) for each in (first, second)] == [("no", "11"), ("own", "22")]
     assert ask(first)[0] == 404
     assert json.loads(ask(second)[1])["files"][PASSWORD] == password
 
@@ -133,3 +133,18 @@ def test_a_disk_that_was_refused_is_not_overwritten_at_the_next_boot(boot) -> No
     boot.arm(join=True, each_boot=True, tags={"cluster": "prod"})
     install(boot, "failed")
     assert install(boot) is None
+
+
+@pytest.mark.parametrize(("last", "form"), [("failed", {}), ("progress", {"stage": "written"})])
+def test_the_disk_gets_its_turn_and_then_the_installer_again(boot, last: str, form: dict) -> None:
+    """After a refusal, and after a new system that never calls back."""
+    boot.arm(join=True, each_boot=True, tags={"cluster": "prod"})
+    install(boot)
+    boot.ask(f"/boot/{NAME}")
+    nonce = boot.entry()["nonce"]
+    if last == "progress":
+        boot.ask(f"/go/{nonce}", {})
+    assert boot.ask(f"/n/{nonce}/{last}", form)[0] == 200
+    assert install(boot) is None
+    (boot.entries / f"{NAME}.json").write_text(json.dumps({**boot.entry(), "since": 0, "heard": 0}))
+    assert install(boot)

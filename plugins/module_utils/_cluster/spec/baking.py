@@ -40,6 +40,12 @@ def with_templates(spec: Spec, baked: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
+def usable_profiles(spec: Spec, profiles: list[str], baked: Mapping[str, Any]) -> list[str]:
+    """The boot server's profiles without those that an earlier cluster of this name has baked."""
+    unknown = [name for name in spec["images"] if is_baked(spec, name) and not baked.get(name, {}).get("profile")]
+    return [each for each in profiles if each not in [profile_of(spec, name) for name in unknown]]
+
+
 def baking_errors(spec: Spec) -> Iterator[Problem]:
     for name, image in spec["images"].items():
         path = f"slipway_images.{name}"

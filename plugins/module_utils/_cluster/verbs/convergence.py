@@ -154,7 +154,10 @@ def _told(state: Mapping[str, Any], members: Looks, renewed: Sequence[str], inst
     }
     # Their tokens come from a server, and go through the boot server.
     if servers & set(state["connected"]) and state.get("boot_server"):
-        told.update({name: told_host(["slipway_self_joining"]) for name in state.get("self_joining", ())})
+        for host in (host for host in state["hosts"] if host["name"] in state.get("self_joining", ())):
+            # Its tag may be behind the cluster.
+            is_member = host["state"] == "joined" or (host["exists"] and known.get(host["name"], {}).get("ready"))
+            told[host["name"]] = told_host(["slipway_self_joining"], slipway_is_new=not is_member)
     for name in renewed:
         # Its certificate lacks names of the end point, and RKE2 makes it when it starts.
         told.setdefault(name, told_host())["groups"].append("slipway_certificate_outdated")

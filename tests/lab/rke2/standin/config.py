@@ -131,6 +131,8 @@ def load(role: str, argv: Iterable[str], environ: Mapping[str, str]) -> tuple[di
     config, warnings = select(merge(read_files(path)), role)
     from_environment = {key: environ[name] for name, key in ENVIRONMENT.items() if environ.get(name)}
     given, _ = select({**from_environment, **command_line}, role)
+    # The files' keys become arguments before the real ones, so lists get longer (pkg/configfilearg/parser.go).
+    given |= {key: config[key] + given[key] for key in given if isinstance(config.get(key), list)}
     merged = {**DEFAULTS, **config, **given}
     for key in ("token", "agent-token"):
         # A secret is better kept in its own file: config.yaml can then be shown.
