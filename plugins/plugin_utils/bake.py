@@ -65,7 +65,7 @@ def end_baking(run: Run) -> None:
     run.keep(**{BAKED: baked or None})
     old = [vm for vm in _list_image_vms(run) if vm["template"] and vm["vmid"] not in run.state["baking"]["kept"]]
     _delete_vms(run, [*old, *(each for each in builders if each["boot"] == "pxe")])
-    run.state["hosts"] = [host for host in run.hosts if not host.get("bakes")]
+    run.state["hosts"] = []  # the report is about images
     for image, each in ({} if run.is_check else baked).items():
         places = [f"template {vmid} on {node}" for node, vmid in each["templates"].items()]
         places += [f"profile {profile_of(run.spec, image)} of the boot server"] if each["profile"] else []

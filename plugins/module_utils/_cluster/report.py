@@ -81,7 +81,8 @@ def host_lines(rows: Iterable[Mapping[str, Any]]) -> list[str]:
 def report_text(report: Mapping[str, Any]) -> str:
     check = ", check mode: nothing was changed" if report["check_mode"] else ""
     total = sum(phase["seconds"] for phase in report["seconds"])
-    lines = [f"{report['verb']} of {report['cluster']}{check}: {total:.0f} s", "", *host_lines(report["machines"])]
+    lines = [f"{report['verb']} of {report['cluster']}{check}: {total:.0f} s"]
+    lines += ["", *host_lines(report["machines"])] if report["machines"] else []
     lines += [f"FAILED {each['name']}: {each['error']['msg']}" for each in report["failed"]]
     if report["nodes"]:
         lines += ["", *map(_node_line, report["nodes"])]

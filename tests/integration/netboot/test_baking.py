@@ -99,7 +99,7 @@ def test_bake_makes_a_template_and_a_profile_also_when_it_is_killed(bakery: Bake
     ((name, template),) = bakery.vms.items()
     assert template["conf"]["template"] and bakery.entries == []
     disk = bakery.disk(name)
-    assert (disk / "usr/local/bin/rke2").exists() and list(disk.glob("var/lib/rancher/rke2/agent/images/*.tar.zst"))
+    assert (disk / "usr/local/bin/rke2").exists() and list(disk.parent.glob("plain/*/rke2/agent/images/*.tar.zst"))
     unique = ("etc/ssh/ssh_host_*", "home/*/.ssh/authorized_keys", "var/lib/cloud/instances/*", "var/log/journal/*/*")
     assert [path for pattern in unique for path in disk.glob(pattern) if not path.is_char_device()] == []
     assert (disk / "etc/machine-id").read_text() == ""

@@ -29,7 +29,9 @@ def bridges(instance: Instance) -> set[str]:
 def add_bridge(instance: Instance, name: str) -> None:
     """Without spanning tree: a port forwards as soon as its cable is in."""
     if name not in bridges(instance):
-        ip("-batch", "-", netns=instance.netns, batch=f"link add {name} type bridge\nlink set {name} up\n")
+        # Without an address of its own it takes that of a port, and is lost to all machines when that one goes.
+        batch = f"link add {name} address 02:00:00:00:00:01 type bridge\nlink set {name} up\n"
+        ip("-batch", "-", netns=instance.netns, batch=batch)
 
 
 def create(instance: Instance) -> None:
