@@ -16,7 +16,7 @@
         tasks_from: join
 
 - name: Let agents join by themselves
-  ansible.builtin.import_playbook: self_join.yml
+  ansible.builtin.import_playbook: join_by_boot.yml
 
 - name: Note which hosts have joined
   hosts: localhost

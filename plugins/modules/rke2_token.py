@@ -9,7 +9,8 @@ short_description: Make a token with which an agent joins
 version_added: 1.0.0
 description:
   - Run it on a server of RKE2 or k3s, with C(no_log). The token can't make a server.
-  - The node's earlier tokens end, as they do when M(slipway.cluster.rke2_member) removes it.
+  - The node's earlier tokens end, as they do when M(slipway.cluster.rke2_member) removes it. Its password is cleared,
+    since the machine that gets the token has another one.
 author: The slipway founders (@slipway)
 extends_documentation_fragment: [slipway.cluster.options.rke2_token, slipway.cluster.attributes.writes]
 """
@@ -39,12 +40,7 @@ from ansible_collections.slipway.cluster.plugins.module_utils._node.module impor
 OPTIONS = {
     **SERVER_OPTIONS,
     "node": option("Name of the node that it is for.", required=True),
-    "ttl": option(
-        "Seconds until it expires. V(0) is never, for a machine that is installed at each boot; the node's password "
-        "is cleared then, as it follows from the token.",
-        "int",
-        required=True,
-    ),
+    "ttl": option("Seconds until it expires; V(0) is never.", "int", required=True),
     "keep": option("The id of a token of this node. While the cluster has it, nothing changes.", default=""),
 }
 

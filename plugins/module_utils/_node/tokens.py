@@ -23,11 +23,10 @@ def revoke(kubectl: Kubectl, ids: list[str]) -> None:
 
 
 def replace(kubectl: Kubectl, node: str, ttl: int) -> str:
-    """A new token in place of the node's earlier ones; see the module rke2_token for ttl."""
+    """A new token in place of the node's earlier ones and of its password; ttl is in seconds, 0 for ever."""
     distribution = kubectl.distribution
     revoke(kubectl, list_ids(kubectl, node))
-    if not ttl:
-        kubectl.delete("secret", distribution.password_secret(node), "kube-system")
+    kubectl.delete("secret", distribution.password_secret(node), "kube-system")
     path = ":".join([*(f"{prefix}/bin" for prefix in distribution.prefixes), "/usr/sbin:/usr/bin:/sbin:/bin"])
     program = ["env", f"PATH={path}", f"KUBECONFIG={kubectl.kubeconfig}", distribution.name]
     code, out, error = kubectl.run(

@@ -9,8 +9,8 @@ from __future__ import annotations
 import json
 import os
 import re
-import time
 from collections.abc import Iterator
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
@@ -28,6 +28,7 @@ CLASSES = yaml.safe_load((EXAMPLE / "group_vars/all.yml").read_text())["slipway_
 NO_SSH = "#cloud-config\nbootcmd: [[systemctl, mask, --now, --no-block, ssh.service, ssh.socket]]\n"
 CLASSES["agent"]["vm"] = {"cloud_init": {"user_data": NO_SSH}}
 CLASSES["cattle"]["install_system"] = {"user_data": NO_SSH}
+CLASSES["cattle"]["vm"] = {"agent": True}
 CLASSES["plain"] = {"role": "agent", "ip_offset": 91}
 OLDER, NEWER = "v1.35.4+rke2r1", "v1.35.4+rke2r2"
 NODES = ("prod-server1", "prod-agent1", "prod-cattle1")
@@ -149,13 +150,14 @@ def test_a_reboot_installs_again_and_the_node_stays(bakery: Bakery) -> None:
 def test_a_baked_agent_joins_in_half_the_time(bakery: Bakery) -> None:
     seconds = {}
     for name in ("prod-plain1", "prod-agent2"):
-        began, hosts = time.time(), {name: {}}
-        bakery.good("site", hosts=hosts, limit=name, report_file=str(bakery.lab.folder / "report.json"))
-        phases = json.loads((bakery.lab.folder / "report.json").read_text())["seconds"]
-        seconds[name] = phases
-        print(name, began, phases, bakery.node(name)["metadata"]["creationTimestamp"])
+        bakery.good("site", hosts={name: {}}, limit=name)
+        (ready,) = (each for each in bakery.node(name)["status"]["conditions"] if each["type"] == "Ready")
+        power_on = (bakery.disk(name).parent / "run.json").stat().st_mtime
+        seconds[name] = round(datetime.fromisoformat(ready["lastTransitionTime"]).timestamp() - power_on, 1)
+    print(f"from power-on to Ready: {seconds}")
     bakery.good("delete_host", target_hosts="prod-plain1,prod-agent2", confirm="prod-plain1,prod-agent2")
     assert set(bakery.tickets()) == set(NODES[1:])
+    assert seconds["prod-agent2"] <= seconds["prod-plain1"] / 2
 
 
 def test_repair_replaces_a_dead_agent_from_the_image(bakery: Bakery) -> None:

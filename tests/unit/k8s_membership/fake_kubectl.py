@@ -64,6 +64,8 @@ def run(state: dict, words: list[str]) -> None:
         step = nodes[words[2]].pop("next", None)  # what it looks like at the next look
         if step:
             merge(nodes[words[2]], step)
+    elif words[:2] == ["get", "secrets"] and "json" in words:
+        print(json.dumps({"items": state.get("tokens", [])}))
     elif words[:2] == ["get", "secrets"]:
         print(*[f"secret/{name}" for name in state.get("secrets", [])], sep="\n")
     elif words[:2] == ["get", "secret"]:

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import base64
 from pathlib import Path
 
 import pytest
@@ -219,6 +220,17 @@ def test_an_agent_goes_with_its_secret(cluster: Cluster) -> None:
     assert sorted(state["nodes"]) == ["s1", "s2", "s3"] and state["secrets"] == ["a2.node-password.rke2"]
     assert not any(words[0] == "annotate" for words in cluster.writes())
     assert not cluster.run("rke2_member", node="a1", state="absent")["changed"]
+
+
+def test_the_tokens_of_a_node_end_with_it_and_no_others(cluster: Cluster) -> None:
+    def token(name: str, text: str) -> dict:
+        return {"metadata": {"name": name}, "data": {"description": base64.b64encode(text.encode()).decode()}}
+
+    owners = {"aaaaaa": "slipway: a1 joins by itself", "bbbbbb": "slipway: a10 joins by itself", "cccccc": "a1"}
+    tokens = [token(f"bootstrap-token-{key}", text) for key, text in owners.items()]
+    cluster.state(nodes=three(), tokens=tokens, secrets=[each["metadata"]["name"] for each in tokens])
+    assert cluster.run("rke2_member", node="a1", state="absent")["changed"]
+    assert cluster.read()["secrets"] == ["bootstrap-token-bbbbbb", "bootstrap-token-cccccc"]
 
 
 def test_only_the_secret_is_left(cluster: Cluster) -> None:

@@ -14,7 +14,7 @@ import urllib.parse
 from pathlib import Path
 
 SETTINGS = Path("/etc/slipway-join.json")
-PAUSE = 2
+PAUSE = 1
 
 
 def ask(settings: dict) -> tuple[int, str]:

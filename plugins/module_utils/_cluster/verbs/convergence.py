@@ -157,7 +157,9 @@ def _told(state: Mapping[str, Any], members: Looks, renewed: Sequence[str], inst
         for host in (host for host in state["hosts"] if host["name"] in state.get("self_joining", ())):
             # Its tag may be behind the cluster.
             is_member = host["state"] == "joined" or (host["exists"] and known.get(host["name"], {}).get("ready"))
-            told[host["name"]] = told_host(["slipway_self_joining"], slipway_is_new=not is_member)
+            told[host["name"]] = told_host(
+                ["slipway_self_joining"], slipway_is_new=not is_member, slipway_has_node=host["name"] in known
+            )
     for name in renewed:
         # Its certificate lacks names of the end point, and RKE2 makes it when it starts.
         told.setdefault(name, told_host())["groups"].append("slipway_certificate_outdated")

@@ -37,7 +37,7 @@
         data_dir: "{{ rke2_common_data_dir }}"
         wait_timeout: 300
       delegate_to: "{{ slipway_join.server }}"
-      when: is_waiting
+      when: is_waiting and slipway_has_node
 
     - name: Make its token
       slipway.cluster.rke2_token:
