@@ -15,11 +15,9 @@ from .tags import remove_seeds
 
 def plan_baking(run: Run) -> None:
     """Which builders are made. They get the version that any new node would get."""
-    _delete_vms(run, [vm for vm in _list_image_vms(run) if not vm["template"]])  # of a run that was killed
-    if run.changed and not run.is_check:
-        entries = run.state["boot_entries"]
+    if left := [vm for vm in _list_image_vms(run) if not vm["template"]]:  # by a run that was killed
+        _delete_vms(run, left)
         look_again(run)
-        run.state["boot_entries"] = entries
     state, profiles = run.state, run.boot_answer.get("profiles", [])
     plan = baking_plan(run.spec, state[BAKED], state["install_version"], state["found"]["vms"], profiles)
     builders = plan_builders(run.spec, plan.wishes, state["existing"], used_vmids=state["used_vmids"])
