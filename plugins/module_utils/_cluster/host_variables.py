@@ -26,13 +26,14 @@ State = Mapping[str, Any]
 def host_variables(host: Host, spec: Spec, state: State) -> dict[str, Any]:
     """Options of all roles that may work on a planned host.
 
-    state is that of the run: hosts (the plan), connected, record, version (of RKE2, to install) and was_joined.
+    state is that of the run: verb, hosts (the plan), connected, record, version (of RKE2, to install) and was_joined.
     """
     role = wanted_role(host, spec)
     node = rke2_settings(host, spec, role) if role in ("server", "agent") else {}
     variables = {
         "slipway_machine": host,
         "slipway_proxmox_api": state.get("proxmox_api", {}),
+        "os_update_refresh": state.get("verb") == "patch",
         **_system_options(host, role, spec, node),
         **_update_options(host, spec, [each for each in state["hosts"] if each["name"] not in state.get("left", [])]),
     }

@@ -58,11 +58,15 @@ class Home:
         found = inventory.inventory_errors(self.machines, self.record, normalise(self.given), verb, takes)
         return [f"{each['path']}: {each['problem']}" for each in spec_errors(self.given) + found]
 
-    def options(self, name: str) -> dict:
+    def options(self, name: str, verb: str = "site") -> dict:
         spec = public(self.given)
         hosts = plan_machines(spec, inventory.existing_members(self.machines, self.record, "home", takes=True))
         state = {"hosts": hosts, "record": self.record, "connected": list(self.listed), "was_joined": True}
-        return host_variables(next(host for host in hosts if host["name"] == name), spec, state)
+        return host_variables(next(host for host in hosts if host["name"] == name), spec, {**state, "verb": verb})
+
+
+def test_patch_asks_the_package_servers_and_reboot_does_not():
+    assert [Home().options("pc4", verb)["os_update_refresh"] for verb in ("patch", "reboot")] == [True, False]
 
 
 def test_a_name_and_a_virtual_address_are_enough():
