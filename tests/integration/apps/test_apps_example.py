@@ -124,3 +124,9 @@ def test_the_page_outlives_an_upgrade_a_restore_and_a_server(apps):
     with apps.visited("delete_host", 30):
         apps.run("delete_host", target_hosts=holder, confirm=holder, replace=True)
     assert apps.fetch(f"http://{ADDRESS}/since") == since
+
+
+def test_the_host_goes_when_its_volume_is_given_up(apps):
+    host = "apps-agent1"
+    apps.run("delete_host", target_hosts=host, confirm=host, replace=True, accept_volume_loss=True)
+    assert host not in [each["name"] for each in (*apps.lab.nodes(), *apps.lab.machines())]

@@ -123,6 +123,12 @@ def test_addresses_change_and_another_owner_is_left_alone(apps):
     apps.run("site", services=pools, **quick)
     wait_for("its new address", lambda: "192.0.2.200" in apps.kubectl("get service door"))
     assert apps.names("ipaddresspools") == {"IPAddressPool metallb-system/inner"}
+    apps.run("site", services={"addresses": {**pools["addresses"], "default": "last/27"}}, **quick)
+    apps.kubectl("create service loadbalancer gate --tcp=80")
+    wait_for("an address of the default pool", lambda: "192.0.2.224" in apps.kubectl("get service gate"))
+    apps.kubectl("annotate service gate metallb.io/address-pool=inner")
+    wait_for("one of the pool that it names", lambda: "192.0.2.201" in apps.kubectl("get service gate"))
+    apps.run("site", services=pools, **quick)
 
     apps.kubectl("-n metallb-system label daemonset speaker kustomize.toolkit.fluxcd.io/name=infrastructure")
     apps.run("site", says="two owners would undo each other", services={"addresses": "last/27"})

@@ -79,3 +79,4 @@ def test_at_the_end_traefik_alone_serves_the_same_ingresses(apps):
     for verb in ("migrate_ingress", "site", "upgrade"):
         assert apps.run(verb, ingress_migration="done").changed == 0
     migrate(apps, "", says="nothing would serve default/shop")
+    assert "ingress-nginx at 8001 and 8444" in migrate(apps, "switched")

@@ -7,8 +7,10 @@ import json
 
 import pytest
 
+from tests.integration.apps.apps_lab import URLS
 from tests.integration.flows.test_flows import ended_well
 from tests.lab.cluster import OLD, TOP, Lab
+from tests.lab.kubernetes import extras
 from tests.lab.machines.daemons import Daemon
 from tests.lab.machines.instance import Instance
 from tests.lab.pve.scenarios import IMAGES
@@ -19,10 +21,10 @@ pytestmark = [pytest.mark.lab, pytest.mark.long]
 ADDRESS = "192.0.2.90"
 NODES = ("home-server1", "home-agent1")
 BUSYBOX = "docker.io-rancher-mirrored-library-busybox-1.37.0.amd64.tar"
-# Where the registries of kured's image and of busybox are in the lab.
+# Where the registries are in the lab.
 REGISTRIES = "".join(
     f'[[registry]]\nprefix = "{name}"\nlocation = "192.0.2.1:8080"\ninsecure = true\n'
-    for name in ("ghcr.io", "docker.io")
+    for name in ("ghcr.io", "docker.io", "quay.io")
 )
 
 
@@ -41,15 +43,8 @@ def lab(request):
     found.call("up", quiet=True)
 
 
-def test_a_cluster_from_a_mirror_alone(lab):
-    name = lab.distribution
-    urls = {key: lab.variables()[f"slipway_{name}"][key] for key in ("artifact_url", "channel_url")}
-    home, architectures = urls["artifact_url"].partition(f"/{name}/")[0], {"rke2": ["amd64"], "k3s": ["arm64", "amd64"]}
-    given = {
-        f"slipway_{name}": {"channel": "stable", "architectures": architectures[name], **urls},
-        "slipway_kured": {"chart_url": f"{home}{upstream.CHART}"},
-        "slipway_images": IMAGES,
-    }
+def prepare_store(lab: Lab) -> tuple[str, str]:
+    """Arguments that make the machine `mirror` the host of that group."""
     lab.on("mirror", f"sudo mkdir -p /etc/containers/registries.conf.d; echo '{REGISTRIES}' |"
                      " sudo tee /etc/containers/registries.conf.d/lab.conf")  # fmt: skip
     known = lab.work / "known_hosts"
@@ -61,11 +56,23 @@ def test_a_cluster_from_a_mirror_alone(lab):
     }  # fmt: skip
     inventory = lab.work / "mirror.json"
     inventory.write_text(json.dumps({"mirror": {"hosts": {"store": hosts}}}))
+    return "-i", str(inventory)
+
+
+def test_a_cluster_from_a_mirror_alone(lab):
+    name = lab.distribution
+    urls = {key: lab.variables()[f"slipway_{name}"][key] for key in ("artifact_url", "channel_url")}
+    home, architectures = urls["artifact_url"].partition(f"/{name}/")[0], {"rke2": ["amd64"], "k3s": ["arm64", "amd64"]}
+    given = {
+        f"slipway_{name}": {"channel": "stable", "architectures": architectures[name], **urls},
+        "slipway_kured": {"chart_url": f"{home}{upstream.CHART}"},
+        "slipway_images": IMAGES,
+    }
 
     def run(verb: str, *arguments: str, **more: object):
         return ended_well(lab.play(f"playbooks/{verb}.yml", "-e", json.dumps({**given, **more}), *arguments))
 
-    fill = ("-i", str(inventory))
+    fill = prepare_store(lab)
     assert run("mirror", *fill, "--check").changed > 0
     assert run("mirror", *fill).changed > 0
     again = run("mirror", *fill)
@@ -90,3 +97,22 @@ def test_a_cluster_from_a_mirror_alone(lab):
     run("patch", slipway_limit=f"{name}_agent", **mirror)
     assert run("plan", **mirror).changed == 0
     assert [node["ready"] for node in lab.nodes()] == [True] * 3
+
+
+@pytest.mark.parametrize("lab", ["rke2"], indirect=True)
+def test_addons_come_from_a_mirror_to_a_cluster_that_runs(lab):
+    extras.build("metallb", "local-path")
+    report = lab.work / "report.json"
+    given = {
+        "slipway_services": {"addresses": "last/27"},
+        "slipway_storage": {"local": {"path": "/var/lib/volumes"}},
+        "slipway_addon_urls": URLS,
+        "slipway_kured": {"enabled": False},
+        "slipway_report_file": str(report),
+    }
+    ended_well(lab.play("playbooks/site.yml", "-e", json.dumps({"slipway_kured": given["slipway_kured"]})))
+    ended_well(lab.play("playbooks/mirror.yml", "-e", json.dumps(given), *prepare_store(lab)))
+    Daemon(Instance(lab.name), "mirror").stop()
+    ended_well(lab.play("playbooks/site.yml", "-e", json.dumps({**given, "slipway_mirror": f"http://{ADDRESS}:8080"})))
+    tried = ", ".join(json.loads(report.read_text())["tried"])
+    assert "a volume of class local-path" in tried and "a page through" in tried

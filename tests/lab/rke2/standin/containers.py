@@ -56,6 +56,7 @@ class Containers:
         self.logs = node.agent_dir / "logs"
         self.limits = {"cpu", "memory", "pids"} <= set(CONTROLLERS.read_text().split())
         self.images = threading.Event()
+        self.dropped: set[Path] = set()
         self.children: dict[str, tuple[list[str], subprocess.Popen[bytes], float]] = {}
 
     def binary(self, name: str) -> str:
@@ -147,6 +148,7 @@ class Containers:
             if not Path(SOCKET).exists():
                 continue
             try:
+                self.import_dropped()
                 if not noted.exists() or noted.read_text() != stamp:
                     self.ctr("images", "import", "--local", str(archive))
                     pki.write(noted, stamp)
@@ -154,6 +156,20 @@ class Containers:
                 self.images.set()
             except subprocess.SubprocessError as error:
                 log.warning(f"images: {error}: {getattr(error, 'stderr', '')}")
+        while not self.node.stopping.wait(1):
+            self.import_dropped()
+
+    def import_dropped(self) -> None:
+        """Archives in agent/images, also those that come while it runs. The release's own are packed, and empty."""
+        for path in set((self.node.agent_dir / "images").glob("*.tar")) - self.dropped:
+            # kured's image in the lab's registry has no program.
+            if not path.name.startswith("kured-"):
+                try:
+                    self.ctr("images", "import", "--local", str(path))
+                except subprocess.SubprocessError as error:
+                    log.warning(f"images: {error}: {getattr(error, 'stderr', '')}")
+                    continue
+            self.dropped.add(path)
 
     # ---- the kubelet and kube-proxy
 
