@@ -24,7 +24,9 @@ class ActionModule(pxe_install.ActionModule):
         self.config = {"machines": machines, **({"config": options["config"]} if "config" in options else {})}
         # A magic packet can't switch anything off, nor tell what is on.
         switched = [name for name, each in normal.items() if each["power"]["driver"] not in (None, "manual", "wol")]
-        self.switches = {name: declared[name]["power"] for name in switched}
+        self.switches = {
+            name: {"name": name, "mac": normal[name]["mac"], "power": declared[name]["power"]} for name in switched
+        }
         self.local = self.on_controller()
         try:
             running = self.find_running(options["claims"]) if options.get("claims") else []
@@ -63,7 +65,7 @@ class ActionModule(pxe_install.ActionModule):
     def may_be_on(self, name: str) -> bool:
         """In check mode only."""
         try:
-            return self.run_on_controller("machine_power", name=name, power=self.switches[name], state="off")["changed"]
+            return self.run_on_controller("machine_power", **self.switches[name], state="off")["changed"]
         except InstallError:
             return True
 
@@ -75,7 +77,7 @@ class ActionModule(pxe_install.ActionModule):
         # Asked again: while others were switched, it may have been wiped and claimed.
         if row not in self.run_on_server("pxe_pool")["machines"]:
             return False
-        self.run_on_controller("machine_power", name=name, power=self.switches[name], state="off", shutdown_timeout=0)
-        self.run_on_controller("machine_power", name=name, power=self.switches[name], boot="prefer_network")
+        self.run_on_controller("machine_power", **self.switches[name], state="off", shutdown_timeout=0)
+        self.run_on_controller("machine_power", **self.switches[name], boot="prefer_network")
         self.run_on_server("pxe_pool", restarted=[name])
         return True

@@ -77,8 +77,8 @@ from ansible_collections.slipway.cluster.plugins.module_utils._proxmox.module im
 
 OPTIONS = {
     "name": option(
-        "The machine's name. O(power.driver=proxmox) finds the VM by it, O(power.driver=command) hands it to the "
-        "commands.",
+        "The machine's name. O(power.driver=proxmox) finds a VM of O(cluster) by it, O(power.driver=command) hands "
+        "it to the commands.",
         required=True,
     ),
     "state": option(
@@ -105,7 +105,7 @@ OPTIONS = {
         default={"driver": PROXMOX},
         options=power_spec(),
     ),
-    "mac": option("The machine's MAC address, in any usual style. Needed by V(wol)."),
+    "mac": option("The machine's MAC address, in any usual style. Needed by V(wol) and O(power.vmid)."),
     "address": option("The machine's own address, where V(wol) looks whether it has woken up."),
     "port": option("The TCP port there.", "int", default=22),
     "cluster": option("Name of the cluster that the VM belongs to. VMs without its tags are not touched."),

@@ -13,6 +13,7 @@ from ..module_utils._cluster.spec.images import image_downloads, with_image_volu
 from ..module_utils._cluster.spec.pool import list_claims
 from ..module_utils._cluster.spec.vm import vm_options
 from ..module_utils._cluster.takeover import list_candidates
+from ..module_utils._cluster.verbs.table import VERBS
 from ..module_utils._common.fetch import takes_connections
 from ..module_utils._netboot.machines import uninstalled_machines
 from .begin import plan_hosts
@@ -40,12 +41,18 @@ def plan_claims(run: Run) -> None:
             )
 
 
-def note_claims(run: Run) -> None:
+def note_pool_answer(run: Run) -> None:
+    """Tell which machines the claims get, or refuse with the pool's count."""
     answer = run.variable("pool_result")
     refuse("" if "claimed" in answer else answer["msg"])
-    would = "would be" if run.is_check else "is"
+    would = "would be" if run.is_check or not VERBS[run.state["verb"]].locks else "is"
     run.state["notes"] += [f"{host} {would} {name} of the pool" for host, name in answer["claimed"].items()]
     run.state["claimed"] = answer["claimed"]
+
+
+def note_claims(run: Run) -> None:
+    """Plan the hosts again, with the machines that they have got."""
+    note_pool_answer(run)
     # The verb has chosen its hosts, and stays with them.
     kept = {key: run.state[key] for key in ("chosen", "making") if key in run.state}
     if run.state["verb"] == "add_host":

@@ -10,6 +10,7 @@ from ..module_utils._cluster.loadbalancer import PROFILES
 from ..module_utils._cluster.spec.declared import wanted_role
 from ..module_utils._cluster.verbs.choice import membership_refusal
 from ..module_utils._cluster.verbs.convergence import told_host
+from ..module_utils._netboot.layout import BAKED_FOLDER
 from .inventory import forget_machines
 from .run import Refusal, Run, refuse
 from .tags import tag_hosts
@@ -77,6 +78,8 @@ def delete_machines(run: Run) -> None:
     run.state["ended_tickets"] = ended_tickets(
         run, [each["name"] for each in list_tickets(run)] if everything else names
     )
+    profiles = run.boot_answer.get("profiles", []) if everything else []
+    run.state["baked_folder"] = BAKED_FOLDER if any(name.startswith(f"{run.cluster}.") for name in profiles) else ""
     run.state["boot_entries"] = [
         {**each, "entry": "absent", "pool": pool.get(each["mac"])}
         for each in run.boot_machines

@@ -16,7 +16,7 @@ def for_plays(run: Run) -> dict[str, Any]:
     """Plain values for conditions, options and batches of the playbooks."""
     spec = run.spec
     ssh = {key: spec["ssh"][key] for key in ("user", "public_keys", "port")}
-    joining = unproven(run)
+    joining, claims, kind = unproven(run), list_claims(run.hosts, spec), VERBS[run.state["verb"]]
     return {
         "cluster": run.cluster,
         "lock_ttl": LOCK_SECONDS,
@@ -24,13 +24,14 @@ def for_plays(run: Run) -> dict[str, Any]:
         "needs_keeper": bool(run.state["nonce"]) and run.has_proxmox and not run.is_check,
         "vip": spec["endpoint"]["vip"] or "",
         "backup_dir": real_path(spec["backup_dir"] or "."),
-        "patient": VERBS[run.state["verb"]].patient,
+        "patient": kind.patient,
         "bare_metal": {"cluster": run.cluster, "domain": spec["domain"], "ssh": ssh},
         "unproven": joining,
         "any_server": next((name for name in run.names("server") if name in run.connected), ""),
         "batches": _batches(run),
         "has_pool": bool(spec["pool"]) and bool(run.state.get("boot_server")),
-        "may_claim": bool(list_claims(run.hosts, spec)),
+        "may_claim": bool(claims),
+        "previewed_claims": claims if kind.builds and not kind.locks else [],
         "due_tickets": due_tickets(run),
         "to_install": run.state.get("to_install", []),
         "replacing": run.state.get("replacing", []),

@@ -15,6 +15,14 @@
   vars: {tickets: "{{ slipway__run.ended_tickets }}"}
   when: slipway__run.ended_tickets | length > 0
 
+- name: Remove the cluster's baked images from the boot server
+  ansible.builtin.command:
+    argv: [find, "{{ slipway__run.baked_folder }}", -maxdepth, "1", -name, "{{ slipway__run.cluster }}.*", -delete]
+  delegate_to: "{{ boot_server }}"
+  become: true
+  changed_when: true
+  when: slipway__run.baked_folder | length > 0
+
 - name: Restart the machines of the pool that wait for their wipe
   slipway.cluster.pxe_pool:
   delegate_to: "{{ boot_server }}"

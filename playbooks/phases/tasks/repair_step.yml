@@ -27,6 +27,7 @@
       slipway.cluster.machine_power:
         name: "{{ inventory_hostname }}"
         cluster: "{{ slipway_cluster }}"
+        mac: "{{ slipway_machine.mac | default(omit, true) }}"
         power: "{{ slipway_switch }}"
         state: restarted
         shutdown_timeout: "{{ 300 if slipway_step.reached else 0 }}"

@@ -23,6 +23,7 @@
       slipway.cluster.machine_power:
         name: "{{ inventory_hostname }}"
         cluster: "{{ slipway_cluster }}"
+        mac: "{{ slipway_machine.mac | default(omit, true) }}"
         power: "{{ slipway_switch }}"
         state: "off"
         shutdown_timeout: 0

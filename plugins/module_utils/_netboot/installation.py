@@ -119,8 +119,10 @@ class Installation:
 
     def switch(self, machine: Machine, **options: Any) -> None:
         metal = machine["metal"]
-        power = self.power[machine["name"]] if metal else {"driver": "proxmox"}
-        self.controller("machine_power", name=machine["name"], cluster=self.spec["cluster"], power=power, **options)
+        options["power"] = self.power[machine["name"]] if metal else {"driver": "proxmox"}
+        self.controller(
+            "machine_power", name=machine["name"], mac=machine["mac"], cluster=self.spec["cluster"], **options
+        )
 
     def restart(self, machine: Machine) -> None:
         """Restart a machine into its installer.

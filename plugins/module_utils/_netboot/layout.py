@@ -11,6 +11,7 @@ from .._common.formats import normalize_mac
 from .plan import dhcp_plan
 
 DATA, LIB = "/var/lib/slipway-pxe", "/usr/local/lib/slipway-pxe"
+BAKED_FOLDER = f"{DATA}/files/baked"
 # What is run or copied, and the package that has it.
 PROGRAMS = {
     "/usr/sbin/dnsmasq": "dnsmasq-base",
@@ -81,7 +82,7 @@ def pxe_server_plan(
             "grub": armed if secure or said["arm64"] else "",
             "lease_file": f"{DATA}/dhcp/leases",
             "profiles": profiles,
-            "baked": f"{DATA}/files/baked",
+            "baked": BAKED_FOLDER,
             "join": {
                 "listen": f"{address}:{said['join_port']}",
                 "url": f"https://{address}:{said['join_port']}/join",

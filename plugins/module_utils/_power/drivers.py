@@ -7,13 +7,13 @@ import re
 import typing as t
 
 from .._cluster.spec.check_power import power_errors
-from .._cluster.spec.schema import MANUAL, POWER
+from .._cluster.spec.schema import MANUAL, POOL_POWER
 from .._common.errors import Refused
 from .._common.options import option
 from . import redfish
 from .engine import OFF, ON, Switch, Wish
 from .programs import Commands, Ipmi
-from .proxmox import ProxmoxVm
+from .proxmox import ProxmoxVm, find_host_vm, find_pool_vm
 from .wol import WakeOnLan
 
 if t.TYPE_CHECKING:
@@ -23,12 +23,12 @@ PROXMOX = "proxmox"
 
 
 def power_spec() -> dict[str, dict[str, t.Any]]:
-    """The suboptions of `power`: the keys of slipway_hosts.NAME.power. VMs are one driver more; people are none."""
+    """The suboptions of `power`: the keys of slipway_pool.NAME.power. People are no driver here."""
     found = {}
-    for name, field in POWER.items():
+    for name, field in POOL_POWER.items():
         words = f"{field.help} If not set: {field.default_text}." if field.default_text else field.help
         if name == "driver":
-            words = f"{words.partition(f' `{MANUAL}`')[0]} `{PROXMOX}`: a VM of O(cluster), reached by O(api_host)."
+            words = words.partition(f" `{MANUAL}`")[0]
         row = found[name] = option(re.sub("`([^`]+)`", r"V(\1)", words), "path" if name == "ca_path" else field.type)
         if field.required:
             row["required"] = True
@@ -38,15 +38,16 @@ def power_spec() -> dict[str, dict[str, t.Any]]:
             row["default"] = field.default
         if field.secret:
             row["no_log"] = True
-    found["driver"]["choices"].append(PROXMOX)
     return found
 
 
 def check_options(options: t.Mapping[str, t.Any]) -> None:
     power = options["power"]
     problems = [f"{each['path']}: {each['problem']}" for each in power_errors("power", power, options["mac"])]
-    if power["driver"] == PROXMOX and not options["cluster"]:
+    if power["driver"] == PROXMOX and not options["cluster"] and not power["vmid"]:
         problems.append("cluster: the driver proxmox needs it, since only machines of that cluster are touched")
+    if power["vmid"] and not options["mac"]:
+        problems.append("mac: power.vmid needs it, since only a VM with that address is touched")
     if options["boot"] and options["state"] == OFF:
         problems.append("boot: only a start boots, so it does not go with state off")
     if power["driver"] == "wol":
@@ -66,7 +67,9 @@ def switch_from(
     power = options["power"]
     driver = power["driver"]
     if client is not None:
-        return ProxmoxVm(client, options["cluster"], wish, check)
+        if power["vmid"]:
+            return ProxmoxVm(client, find_pool_vm(client, power["vmid"], options["mac"]), wish)
+        return ProxmoxVm(client, find_host_vm(client, options["cluster"], wish.name, check), wish)
     if driver == "wol":
         return WakeOnLan(power, options["mac"], options["address"], options["port"])
     if driver == "ipmi":

@@ -1,14 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A virtual machine of ours on Proxmox VE. Finding it, owning it and switching it are those of proxmox_vm."""
+"""A VM on Proxmox VE, of a cluster or of the pool. It is switched as by proxmox_vm."""
 
 from __future__ import annotations
 
 import typing as t
 
 from .._common.errors import Refused, doing
+from .._common.formats import normalize_mac
 from .._proxmox.api import config as cfg
 from .._proxmox.api.context import Context, Gates
-from .._proxmox.api.snapshot import Vm, read_vm
+from .._proxmox.api.snapshot import Vm, read_snapshot, read_vm
 from .._proxmox.vm.desired import WantedVm
 from .._proxmox.vm.locate import Locator
 from .._proxmox.vm.power import Power
@@ -20,26 +21,46 @@ if t.TYPE_CHECKING:
 POWER = {"running": "on", "stopped": "off"}
 
 
+def find_host_vm(client: Client, cluster: str, name: str, check: bool) -> Vm:
+    """The VM of a cluster's host, by its tags."""
+    wanted, locator = WantedVm(name, state="started"), Locator(Context(client, cluster, Gates(1, 1), check, True))
+    locator.read([wanted])
+    found = locator.find(wanted)
+    if found is None:
+        raise Refused(
+            f"cluster {cluster} has no machine {name} on Proxmox VE",
+            way_out="slipway.cluster.proxmox_vm_info lists those it has.",
+            action=f"use VM {name}",
+        )
+    return found
+
+
+def find_pool_vm(client: Client, vmid: int, mac: str) -> Vm:
+    """A VM of slipway_pool. Its MAC address has to agree, since a VMID is soon mistyped or given to another VM."""
+    with doing(f"use VM {vmid}"):
+        listed = [each for each in read_snapshot(client).machines if each["vmid"] == vmid]
+        if not listed:
+            raise Refused("Proxmox VE lists no such VM", way_out="Put it into a pool that the token may see.")
+        vm = read_vm(client, listed[0])
+        macs = cfg.macs_of(vm.config)
+        if vm.machine["owned"]:
+            raise Refused(f"it is {vm.name} of cluster {vm.machine['cluster']}", way_out="It is not touched.")
+        if normalize_mac(mac).lower() not in macs:
+            raise Refused(
+                f"it is {vm.name} with {', '.join(macs) or 'no network card'}, not {mac}",
+                way_out="It is not touched. Put vmid or mac right.",
+            )
+    return vm
+
+
 class ProxmoxVm(Switch):
-    def __init__(self, client: Client, cluster: str, wish: Wish, check: bool) -> None:
-        self.client = client
+    def __init__(self, client: Client, vm: Vm, wish: Wish) -> None:
+        self.client, self.vm = client, vm
         # The boot order may only be put back once the VM runs.
-        wait = wish.wait or wish.boot is not None
-        context = Context(client, cluster, Gates(1, 1), check, wait)
-        self.switch = Power(client, wait)
+        self.switch = Power(client, wish.wait or wish.boot is not None)
         self.wanted = WantedVm(
             wish.name, state="started", force=wish.force, shutdown_timeout=int(wish.shutdown_timeout)
         )
-        locator = Locator(context)
-        locator.read([self.wanted])
-        found = locator.find(self.wanted)
-        if found is None:
-            raise Refused(
-                f"cluster {cluster} has no machine {wish.name} on Proxmox VE",
-                way_out="slipway.cluster.proxmox_vm_info lists those it has.",
-                action=f"use VM {wish.name}",
-            )
-        self.vm: Vm = found
 
     def power(self) -> str:
         return POWER.get(self.switch.of(self.vm), "paused")

@@ -205,3 +205,4 @@ def test_delete_host_revokes_the_token_and_destroy_leaves_nothing(bakery: Bakery
     assert lasting not in bakery.tokens() and "prod-cattle1" not in bakery.nodes
     bakery.good("destroy", confirm="prod")
     assert (bakery.vms, bakery.entries, bakery.tickets()) == ({}, [], {})
+    assert bakery.lab.on("control1", f"sudo ls {DATA}/files/baked") == ""

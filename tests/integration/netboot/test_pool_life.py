@@ -10,6 +10,7 @@ import json
 import os
 from collections.abc import Iterator
 from typing import Any
+from urllib.parse import urlencode
 
 import pytest
 import yaml
@@ -17,11 +18,18 @@ import yaml
 from tests.integration.flows.test_flows import SEED
 from tests.integration.netboot.verbs_lab import BOOT, VerbsLab
 from tests.lab.cluster import TOP
+from tests.lab.machines.host import wait_for
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 EXAMPLE = TOP / "examples/pool"
 # As variables of the tests, without their prefix.
 CI = {name[8:]: value for name, value in yaml.safe_load((EXAMPLE / "ci.yml").read_text()).items()}
+VMID = 5900
+# As a person would, so that it has none of our tags.
+MAKE_VM = (
+    'curl -fsS --cacert "$PROXMOX_CA_PATH" -d "$1" https://192.0.2.2:8006/api2/json/nodes/pve1/qemu'
+    ' -H "Authorization: PVEAPIToken=$PROXMOX_USER!$PROXMOX_TOKEN_ID=$PROXMOX_TOKEN_SECRET"'
+)
 
 
 class Pool(VerbsLab):
@@ -71,6 +79,7 @@ def test_site_claims_installs_and_joins_also_when_it_is_killed(pool: Pool) -> No
     assert "prod-gpu1 would be rack2 of the pool" in pool.good("site", "--check").output
     (pool.lab.folder / "rack1.state").write_text("off\n")
     assert "prod-gpu1 would be rack1 of the pool" in pool.good("site", "--check").output
+    assert "prod-gpu1 would be rack1 of the pool" in pool.good("plan").output
     assert pool.entries == []
     pool.kill("site", "TASK [Refuse addresses that are in use]")
     pool.good("site")
@@ -84,6 +93,7 @@ def test_a_second_cluster_takes_the_rest_and_a_fourth_claim_is_refused(pool: Poo
     assert pool.table() == {"rack1": "prod-gpu1 of prod", "rack2": "ci-gpu1 of ci", "rack3": "ci-gpu2 of ci"}
     words = "Of 3 in the pool: 3 taken (rack1 as prod-gpu1 of prod, rack2 as ci-gpu1 of ci, rack3 as ci-gpu2 of ci)"
     pool.refused(words, "add_host", **{"class": "gpu"}, **CI)
+    pool.refused(words, "preflight", hosts={"prod-gpu2": {}})
 
 
 def test_a_machine_that_is_given_back_comes_to_the_other_cluster_wiped(pool: Pool) -> None:
@@ -103,3 +113,20 @@ def test_release_and_destroy_free_them(pool: Pool) -> None:
     assert pool.table()["rack2"] == "free"
     pool.good("destroy", confirm="ci", **CI)
     assert pool.table() == dict.fromkeys(pool.machines, "free")
+
+
+def test_a_vm_is_claimed_wiped_and_stays(pool: Pool) -> None:
+    mac = "02:00:00:00:00:54"
+    (pool.lab.folder / "boot_url").write_text(BOOT)
+    made = {"vmid": VMID, "name": "warm1", "pool": "prod", "scsi0": "local-lvm:32", "boot": "order=scsi0;net0"}
+    made.update(net0=f"virtio={mac},bridge=vmbr0", memory=2048, cores=2)
+    pool.lab.inside("sh", "-c", MAKE_VM, "-", urlencode(made))
+    pool.machines = {"warm1": {"mac": mac, "labels": {"gpu": "a100"}, "power": {"driver": "proxmox", "vmid": VMID}}}
+    assert "prod-gpu1 is warm1 of the pool" in pool.good("site").output
+    assert pool.nodes == {"prod-gpu1": True, "prod-server1": True}
+    disk = pool.lab.folder / "machines" / str(VMID) / "disk"
+    assert (disk / "etc/rancher/node/password").exists()
+    pool.good("delete_host", target_hosts="prod-gpu1", confirm="prod-gpu1", replace=True)
+    wait_for(lambda: pool.table() == {"warm1": "free"}, 120, "its wipe")
+    assert list(disk.iterdir()) == []
+    assert pool.lab.admin("GET", "/state")["vms"][str(VMID)]["conf"]["name"] == "warm1"

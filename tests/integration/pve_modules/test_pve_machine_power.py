@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.integration.pve_modules.helpers import machine
@@ -73,3 +75,19 @@ def test_the_plug_is_not_pulled_when_that_is_forbidden(lab):
 
 def test_without_a_connection(lab):
     lab.fails("machine_power", "no Proxmox API end point is given", "PROXMOX_HOST", api_host=None, **ONE)
+
+
+def test_a_vm_of_the_pool_is_known_by_vmid_and_mac(lab, vm):
+    mac = re.search(r"(\w\w:){5}\w\w", vm.conf["net0"])[0]
+    pooled = {"name": "rack1", "mac": mac.replace(":", "-"), "power": {"driver": "proxmox", "vmid": 4000}}
+    with lab.only_reads():
+        lab.fails("machine_power", "it is prod-agent1 of cluster prod", **pooled)
+        del vm.conf["tags"]
+        lab.fails(
+            "machine_power", f"with {mac.lower()}, not 02:00:00:00:00:51", **{**pooled, "mac": "02:00:00:00:00:51"}
+        )
+        lab.fails("machine_power", "mac: power.vmid needs it", **{**pooled, "mac": None})
+        lab.fails("machine_power", "lists no such VM", **{**pooled, "power": {"driver": "proxmox", "vmid": 4001}})
+    assert lab.ok("machine_power", boot="network", **pooled)["action"] == "started"
+    assert boot(vm) == ("order=net0;scsi0", "order=scsi0;net0")
+    assert lab.ok("machine_power", state="off", **pooled)["action"] == "stopped" and not vm.running

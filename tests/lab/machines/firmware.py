@@ -79,10 +79,16 @@ def install(folder: Path, bases: dict[str, list[str]], boot: str, nonce: str) ->
     mine = f"{boot}/n/{nonce}"
     ask(f"{mine}/progress", stage="started")
     plan = dict(line.split("=", 1) for line in ask(f"{mine}/answer/plan").splitlines())
-    if (folder / "disk.json").exists() and plan["wipe"] == "no" and "capture" not in plan:
+    erases = plan.get("erase") == "yes"
+    if (folder / "disk.json").exists() and plan.get("wipe") == "no" and "capture" not in plan and not erases:
         ask(f"{mine}/failed", text="/dev/sda is not empty: it holds a system. To overwrite it, run reinstall_host.")
         return REBOOT
     ask(f"{boot}/go/{nonce}", boot=Path("/proc/sys/kernel/random/uuid").read_text().strip())
+    if erases:
+        new_disk(folder, "", [])
+        (folder / "disk.json").unlink()
+        ask(f"{mine}/wiped", disks="1")
+        return OFF
     if "capture" in plan:
         capture(folder, mine)
         return OFF

@@ -189,6 +189,8 @@ def test_a_class_that_claims_has_hosts_of_metal_with_the_pools_switch_and_labels
         ({"pool__rack2": {"mac": MAC}}, "slipway_pool.rack1 has 02:00:00:00:00:51 as well"),
         ({"pool__rack2": {"labels": GPU}}, "it is missing"),
         ({"pool__rack1__power": {"driver": "ipmi"}}, "the driver ipmi needs it"),
+        ({"pool__rack1__power": {"driver": "proxmox"}}, "slipway_pool.rack1.power.vmid"),
+        ({"pool__rack1__power": {"driver": "manual", "vmid": 9001}}, "the driver manual does not know it"),
         ({"hosts": {"prod-gpu1": {"mac": "02:00:00:00:00:52"}}}, "its class claims a machine of the pool"),
     ],
 )

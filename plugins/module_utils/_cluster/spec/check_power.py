@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ..._common.values import Problem, problem
-from .schema import MANUAL, POWER
+from .schema import MANUAL, POOL_POWER
 
 _CONTROLLER = ("address", "user", "password")
 # driver -> (what it needs, what it also knows)
@@ -16,7 +16,7 @@ KEYS = {
     "redfish": (_CONTROLLER, ("port", "validate_certs", "ca_path", "auth", "system", "firmware")),
     "ipmi": (_CONTROLLER, ("port", "cipher_suite", "firmware")),
     "command": (("on_command", "status_command"), ("off_command", "network_command")),
-    "proxmox": ((), ()),
+    "proxmox": ((), ("vmid",)),
     MANUAL: ((), ()),
 }
 
@@ -33,5 +33,5 @@ def power_errors(path: str, power: Mapping[str, Any], mac: str | None) -> Iterat
     if driver == "wol" and not mac:
         yield problem(f"{path}.driver", "a magic packet needs the machine's MAC address", "set the machine's mac")
     for key, value in power.items():
-        if key not in ("driver", *needed, *known) and value not in (None, "", POWER[key].default):
+        if key not in ("driver", *needed, *known) and value not in (None, "", POOL_POWER[key].default):
             yield problem(f"{path}.{key}", f"the driver {driver} does not know it", "remove it")

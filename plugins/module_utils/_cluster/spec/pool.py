@@ -17,8 +17,8 @@ def pool_errors(spec: Spec) -> Iterator[Problem]:
     pool = {f"slipway_pool.{name}": each for name, each in spec["pool"].items()}
     for path, each in pool.items():
         yield from power_errors(f"{path}.power", each["power"], each["mac"])
-        if each["power"]["driver"] == "proxmox":
-            yield problem(f"{path}.power.driver", "that switches only VMs of a cluster", "use command, with qm")
+        if each["power"]["driver"] == "proxmox" and not each["power"]["vmid"]:
+            yield problem(f"{path}.power.vmid", "the driver proxmox needs it", "set it")
     hosts = {f"slipway_hosts.{name}": each for name, each in spec["hosts"].items()}
     for mac, paths in grouped((each["mac"], path) for path, each in {**hosts, **pool}.items()).items():
         if mac and len(paths) > 1 and paths[-1] in pool:

@@ -354,6 +354,21 @@ POWER = _dict(
     ),
     network_command=_str("`command`: makes the next start one from the network.", default_text="the firmware decides"),
 ).options
+# A VM of the pool is no cluster's, so its tags can't find it.
+POOL_POWER = {
+    **POWER,
+    "driver": replace(
+        POWER["driver"],
+        help=f"`proxmox`: a VM on Proxmox VE. {POWER['driver'].help}",
+        choices=("proxmox", *POWER["driver"].choices),
+    ),
+    "vmid": _int(
+        "`proxmox`: a VM of no cluster. It is switched only if it has the machine's `mac`.",
+        100,
+        999999999,
+        example=9001,
+    ),
+}
 
 _HOST = _dict(
     "One host: what differs from its class.",
@@ -512,7 +527,9 @@ VARIABLES: dict[str, Field] = {
         _dict(
             mac=_str("MAC address of the card that it boots from.", "mac", required=True, example="02:00:00:00:00:51"),
             labels=replace(_HARDWARE["labels"], help="What classes choose it by. Its node gets them, too."),
-            power=_dict("How it is switched on and off, as `power` of a host.", default_text="by hand", **POWER),
+            power=_dict(
+                "As `power` of a host; for a VM `{driver: proxmox, vmid: 9001}`.", default_text="by hand", **POOL_POWER
+            ),
         ),
         key_format="host",
         key_word="machine",
