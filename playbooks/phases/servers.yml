@@ -74,7 +74,7 @@
   tasks:
     - name: Tag the servers that have joined
       ansible.builtin.include_tasks: tasks/joined.yml
-      when: slipway__run.unproven | length > 0
+      when: slipway__run.has_unproven_servers
 
 - name: Let kured go on
   ansible.builtin.import_playbook: release_kured.yml

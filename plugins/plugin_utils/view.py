@@ -27,6 +27,8 @@ def for_plays(run: Run) -> dict[str, Any]:
         "patient": kind.patient,
         "bare_metal": {"cluster": run.cluster, "domain": spec["domain"], "ssh": ssh},
         "unproven": joining,
+        # Load balancers count, too; agents have their turn later.
+        "has_unproven_servers": bool(set(joining) - set(run.names("agent"))),
         "any_server": next((name for name in run.names("server") if name in run.connected), ""),
         "batches": _batches(run),
         "has_pool": bool(spec["pool"]) and bool(run.state.get("boot_server")),

@@ -8,6 +8,7 @@ slipway_ssh:
   public_keys:
     - ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExampleExa admin@example.com
 slipway_rke2: {channel: stable}
+slipway_node: {storage: [nfs]} # its packages are baked in, too
 
 slipway_images:
   node: {bake: debian13}

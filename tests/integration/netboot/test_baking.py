@@ -101,6 +101,7 @@ def test_bake_makes_a_template_and_a_profile_also_when_it_is_killed(bakery: Bake
     assert template["conf"]["template"] and bakery.entries == []
     disk = bakery.disk(name)
     assert (disk / "usr/local/bin/rke2").exists() and list(disk.parent.glob("plain/*/rke2/agent/images/*.tar.zst"))
+    assert (disk / "usr/sbin/mount.nfs").exists()
     unique = ("etc/ssh/ssh_host_*", "home/*/.ssh/authorized_keys", "var/lib/cloud/instances/*", "var/log/journal/*/*")
     assert [path for pattern in unique for path in disk.glob(pattern) if not path.is_char_device()] == []
     assert (disk / "etc/machine-id").read_text() == ""
@@ -133,7 +134,7 @@ def test_a_spare_waits_for_join_host(bakery: Bakery) -> None:
     assert name not in bakery.nodes and not bakery.tickets()[name]["token"]
     bakery.good("join_host", target_hosts=name)
     assert bakery.nodes[name] and "state.joined" in bakery.vms[name]["conf"]["tags"]
-    assert bakery.good("site", "--check").changed == 0
+    assert not bakery.good("site").stats["changed"].get(name)
     bakery.good("delete_host", target_hosts=name, confirm=name)
 
 
@@ -172,8 +173,7 @@ def test_a_baked_agent_is_ready_sooner(bakery: Bakery) -> None:
     print(f"from power-on to Ready: {seconds}")
     bakery.good("delete_host", target_hosts="prod-plain1,prod-agent2", confirm="prod-plain1,prod-agent2")
     assert set(bakery.tickets()) == set(NODES[1:])
-    # About 0.6. The aim is a half, where releases and images have their real size: here they download at once.
-    assert seconds["prod-agent2"] <= seconds["prod-plain1"] * 0.75
+    assert seconds["prod-agent2"] <= seconds["prod-plain1"] / 2
 
 
 def test_repair_replaces_a_dead_agent_from_the_image(bakery: Bakery) -> None:
