@@ -134,7 +134,7 @@ def test_a_spare_waits_for_join_host(bakery: Bakery) -> None:
     assert name not in bakery.nodes and not bakery.tickets()[name]["token"]
     bakery.good("join_host", target_hosts=name)
     assert bakery.nodes[name] and "state.joined" in bakery.vms[name]["conf"]["tags"]
-    assert not bakery.good("site").stats["changed"].get(name)
+    assert name not in [host for host, _task in bakery.good("site").stats["changed"]]
     bakery.good("delete_host", target_hosts=name, confirm=name)
 
 
