@@ -37,7 +37,8 @@ status) {lab} status | grep -q 'pc4 .*runs' && echo on || echo off ;;
 esac"""
 
 
-@pytest.fixture(scope="module", params=["existing", "k3s"])
+# `make test` has an hour, and its other flows are all RKE2's.
+@pytest.fixture(scope="module", params=[pytest.param("existing", marks=pytest.mark.long), "k3s"])
 def home(request):
     print(f"replay with SLIPWAY_SEED={SEED}")
     machines = Machines(request.param, request.param)
@@ -47,7 +48,6 @@ def home(request):
     machines.remove()
 
 
-@pytest.mark.long_for_k3s
 def test_all_that_is_wrong_is_told_at_once_and_nothing_is_touched(home):
     keys = home.known_hosts.read_text()
     home.known_hosts.write_text("".join(line for line in keys.splitlines(True) if not line.startswith("192.0.2.23 ")))
@@ -82,7 +82,6 @@ def test_a_killed_site_goes_on_and_a_second_one_changes_nothing(home):
     home.changes_nothing(NODES)
 
 
-@pytest.mark.long_for_k3s
 def test_another_inventory_gets_none_of_the_machines(home):
     told = home.run("site", well=False, cluster="work").output
     assert "mini1: it is the host mini1 of the cluster home" in told
@@ -94,7 +93,6 @@ def test_another_inventory_gets_none_of_the_machines(home):
     assert "pc4: home has this agent, and the inventory doesn't" in told
 
 
-@pytest.mark.long_for_k3s
 def test_the_address_moves_on_purpose_while_a_second_run_is_refused(home):
     report = home.lab.work / "drill.json"
     drill = home.begin("vip_drill", "PLAY [Connect]", report_file=str(report))
@@ -107,7 +105,6 @@ def test_the_address_moves_on_purpose_while_a_second_run_is_refused(home):
     assert max(move["outage_ms"] for move in moves) < 3000, moves
 
 
-@pytest.mark.long_for_k3s
 def test_the_address_leaves_a_server_whose_api_has_died(home):
     holder = home.holder()
     home.lab.on(holder, "sudo pkill -KILL -x kube-apiserver")
