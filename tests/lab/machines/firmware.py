@@ -79,12 +79,11 @@ def install(folder: Path, bases: dict[str, list[str]], boot: str, nonce: str) ->
     mine = f"{boot}/n/{nonce}"
     ask(f"{mine}/progress", stage="started")
     plan = dict(line.split("=", 1) for line in ask(f"{mine}/answer/plan").splitlines())
-    erases = plan.get("erase") == "yes"
-    if (folder / "disk.json").exists() and plan.get("wipe") == "no" and "capture" not in plan and not erases:
+    if (folder / "disk.json").exists() and plan.get("wipe") == "no" and "capture" not in plan:
         ask(f"{mine}/failed", text="/dev/sda is not empty: it holds a system. To overwrite it, run reinstall_host.")
         return REBOOT
     ask(f"{boot}/go/{nonce}", boot=Path("/proc/sys/kernel/random/uuid").read_text().strip())
-    if erases:
+    if plan.get("erase") == "yes":
         new_disk(folder, "", [])
         (folder / "disk.json").unlink()
         ask(f"{mine}/wiped", disks="1")
