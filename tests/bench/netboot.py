@@ -15,7 +15,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from tests.integration.netboot.boot_lab import BootLab
+from tests.e2e.netboot.boot_lab import BootLab
 from tests.lab.machines import seed
 from tests.lab.machines.instance import GATEWAY
 from tests.lab.netboot.qemu import Machine

@@ -9,7 +9,7 @@ import typing as t
 
 from ansible_collections.slipway.cluster.plugins.module_utils._awx.definition import definition
 
-from tests.integration.pve_modules.helpers import Lab, Result
+from tests.functional.pve_modules.helpers import Lab, Result
 from tests.lab.awx.keys import private_key
 from tests.lab.awx.server import TOKEN, Server
 

@@ -15,7 +15,7 @@ from ansible_collections.slipway.cluster.plugins.module_utils._awx.verbs import 
 from ansible_collections.slipway.cluster.plugins.module_utils._cluster.spec.check import spec_errors
 from ansible_collections.slipway.cluster.plugins.module_utils._cluster.spec.schema import VARIABLES
 
-from tests.integration.pve_modules.helpers import KEY
+from tests.functional.pve_modules.helpers import KEY
 from tests.lab.awx import rules
 from tests.lab.awx.jobs import launch
 

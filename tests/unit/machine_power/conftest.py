@@ -5,7 +5,7 @@ import typing as t
 
 import pytest
 
-from tests.integration.pve_modules.helpers import Lab, Result
+from tests.functional.pve_modules.helpers import Lab, Result
 
 
 class Hand(Lab):

@@ -17,7 +17,7 @@ from unittest import mock
 
 import pytest
 
-from tests.integration.pve_modules.helpers import Lab, Result
+from tests.functional.pve_modules.helpers import Lab, Result
 
 PASSWORD = "hunter2/hunter2"
 IN_URL = "hunter2%2Fhunter2"

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.slipway.cluster.plugins.module_utils._common.tags import DECLARED
 
-from tests.integration.pve_modules.helpers import Lab
+from tests.functional.pve_modules.helpers import Lab
 from tests.lab.pve.server import Simulator
 from tests.lab.pve.state import Vm
 from tests.play import run_play

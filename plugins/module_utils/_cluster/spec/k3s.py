@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What k3s takes in config.yaml, and what it brings. RKE2 is built on it, so most is in rke2_keys.py already.
 
-From k3s-io/k3s, pkg/cli/cmds; tests/integration/k3s/test_k3s_source.py compares the two.
+From k3s-io/k3s, pkg/cli/cmds; tests/e2e/k3s/test_k3s_source.py compares the two.
 """
 
 from __future__ import annotations
