@@ -66,7 +66,7 @@ class ActionModule(ActionBase):
             )
         return {**result, "changes": changes, "changed": bool(changes), "diff": diffs}
 
-    def _module(self, name: str, **args: Any) -> dict[str, Any]:
+    def _module(self, name: str, /, **args: Any) -> dict[str, Any]:
         args = {**self._task.args, **{key: value for key, value in args.items() if value is not None}}
         return self._execute_module(f"slipway.cluster.{name}", module_args=args, task_vars=self.variables)
 

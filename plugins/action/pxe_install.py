@@ -105,13 +105,13 @@ class ActionModule(ActionBase):
         local._connection = connection_loader.get("ansible.builtin.local", self._play_context, None)
         return local
 
-    def run_on_server(self, module: str, **arguments: Any) -> dict[str, Any]:
+    def run_on_server(self, module: str, /, **arguments: Any) -> dict[str, Any]:
         config = self.config if module.startswith("pxe_") else {}
         return self.checked(
             self._execute_module(f"slipway.cluster.{module}", {**config, **arguments}, task_vars=self.variables)
         )
 
-    def run_on_controller(self, module: str, **arguments: Any) -> dict[str, Any]:
+    def run_on_controller(self, module: str, /, **arguments: Any) -> dict[str, Any]:
         python = {"ansible_python_interpreter": self.variables["ansible_playbook_python"]}
         arguments = {**self.variable("slipway_proxmox_api"), **arguments}
         result = self.local._execute_module(

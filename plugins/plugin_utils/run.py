@@ -154,7 +154,9 @@ class Run:
         answer = self.variable("boot_server_answer", {})
         return {} if answer.get("skipped") else answer
 
-    def module(self, name: str, *, check: bool | None = None, required: bool = True, **options: Any) -> dict[str, Any]:
+    def module(
+        self, name: str, /, *, check: bool | None = None, required: bool = True, **options: Any
+    ) -> dict[str, Any]:
         """Run a module on the controller. Without `required` a failure is an answer like any other."""
         task = self.action._task
         before = task.check_mode
@@ -174,7 +176,7 @@ class Run:
             raise ModuleFailed(result)
         return result
 
-    def proxmox(self, name: str, **options: Any) -> dict[str, Any]:
+    def proxmox(self, name: str, /, **options: Any) -> dict[str, Any]:
         return self.module(name, **{**self.variable("slipway_proxmox_api", {}), **options})
 
     def note_change(self, result: Mapping[str, Any]) -> None:

@@ -85,7 +85,7 @@ class Client:
         places = [] if sees else self.pages(f"users/{found['id']}/admin_of_organizations")
         self.user = User(found["username"], administers, sees, tuple(each["name"] for each in places))
 
-    def get(self, path: str, **query: t.Any) -> t.Any:
+    def get(self, path: str, /, **query: t.Any) -> t.Any:
         for attempt in range(READS):
             try:
                 return self._ask("GET", path, params=query)
@@ -95,7 +95,7 @@ class Client:
                 time.sleep(0.5 * 2**attempt)
         raise AssertionError("not reached")
 
-    def pages(self, path: str, **query: t.Any) -> list[dict[str, t.Any]]:
+    def pages(self, path: str, /, **query: t.Any) -> list[dict[str, t.Any]]:
         """All entries of a list. Sorted, since pages of an unsorted list may overlap."""
         found: list[dict[str, t.Any]] = []
         page = 1
@@ -115,7 +115,7 @@ class Client:
     def delete(self, path: str) -> None:
         self._ask("DELETE", path)
 
-    def _ask(self, method: str, path: str, **options: t.Any) -> t.Any:
+    def _ask(self, method: str, path: str, /, **options: t.Any) -> t.Any:
         self.calls["reads" if method == "GET" else "writes"] += 1
         url = f"{self.base}/{path.strip('/')}/"
         # Given with each request, since REQUESTS_CA_BUNDLE replaces what the session says.

@@ -27,7 +27,7 @@ OPTIONS: dict[str, Any] = {
 }  # fmt: skip
 
 
-def read(kind: str, node: Mapping[str, Any], **answers: Any) -> dict[str, Any]:
+def read(kind: str, node: Mapping[str, Any], /, **answers: Any) -> dict[str, Any]:
     """The options of a service: what the role's variables say, and what others have answered."""
     found = {**OPTIONS, "type": kind, "cluster": None, "looks": [], "tokens": [], **node, **answers}
     # Extra variables and surveys hand over texts.

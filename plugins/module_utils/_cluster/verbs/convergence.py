@@ -110,7 +110,7 @@ def renewal_reason(look: Mapping[str, Any], spec: Spec) -> str:
     return f"{distribution_in(spec).title} restarts for a certificate that is for {', '.join(names)}"
 
 
-def told_host(groups: Iterable[str] = (), **variables: Any) -> dict[str, Any]:
+def told_host(groups: Iterable[str] = (), /, **variables: Any) -> dict[str, Any]:
     """Groups and variables of a host that work is done on, as connect.add_host takes them."""
     return {"groups": list(groups), "variables": variables}
 

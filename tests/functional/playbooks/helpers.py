@@ -1,0 +1,44 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Inventories for real ansible-playbook runs that need neither root nor machines."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from tests.functional.pve_modules.helpers import KEY, Lab
+from tests.lab.pve.scenarios import IMAGES
+from tests.lab.pve.server import Simulator
+
+
+def vm_cluster(pve: Simulator, **overrides: Any) -> dict[str, Any]:
+    """Return the variables of the cluster `home`: one server and two agents on the simulator."""
+    size = {"cores": 2, "memory": 4096, "disk": 32, "image": "debian13"}
+    return {
+        "slipway_cluster": "home",
+        "slipway_proxmox_api": Lab(pve).connection(),
+        "slipway_proxmox": {"nodes": ["pve1"], "storage": "local-lvm", "image_storage": "local", "pool": "prod"},
+        "slipway_network": {"cidr": "192.0.2.0/24", "gateway": "192.0.2.1", "dns": ["192.0.2.1"]},
+        "slipway_endpoint": {"mode": "none"},
+        "slipway_ssh": {"user": "admin", "public_keys": [KEY]},
+        "slipway_images": IMAGES,
+        "slipway_classes": {
+            "server": {"role": "server", "count": 1, "ip_offset": 61, **size},
+            "agent": {"role": "agent", "count": 2, "ip_offset": 71, **size},
+        },
+        "slipway_release_check": False,
+        **overrides,
+    }
+
+
+def write_inventory(directory: Path, groups: dict[str, Any]) -> str:
+    """Write a YAML inventory and return the option that selects it."""
+    (directory / "inventory.yml").write_text(yaml.safe_dump(groups))
+    return "--inventory=inventory.yml"
+
+
+def vm_names(pve: Simulator) -> list[str]:
+    """Return the sorted names of the simulator's VMs, without templates such as the cluster state VM."""
+    return sorted(vm.conf["name"] for vm in pve.cluster.vms.values() if not vm.conf.get("template"))
