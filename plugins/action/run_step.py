@@ -50,7 +50,12 @@ class ActionModule(ActionBase):
         name = options.pop("name")
         run = Run(self, task_vars or {})
         if name in ASIDE:
-            return {**result, "changed": False, **(ASIDE[name](run, **options) or {})}
+            result.update(ASIDE[name](run, **options) or {}, changed=False)
+            # Up to 2.20, ansible-core acts on the result key add_host. Later releases need the method call instead.
+            if "add_host" in result and hasattr(self, "add_host"):
+                host = result.pop("add_host")
+                self.add_host(host["host_name"], parent_group_names=host["groups"], host_vars=host["host_vars"])
+            return result
         run.state.update(announcement="", telling=[], boot_entries=[], failure="")
         try:
             STEPS[name](run, **options)
