@@ -76,7 +76,7 @@ def create(name: str, python_version: str, requirements: list[str]) -> Path:
         # Compiling everything would take longer than installing it. These packages are imported by every playbook run,
         # also by users who cannot write to this environment.
         site_packages = venv / "lib" / f"python{python_version}" / "site-packages"
-        packages = [site_packages / package for package in ("ansible", "jinja2", "yaml", "coverage")]
+        packages = [site_packages / package for package in ("ansible", "jinja2", "yaml")]
         subprocess.run([python, "-m", "compileall", "-qq", "-j0", *packages], check=True)
 
     inputs = [str(python), *requirements, *without_dependencies]
