@@ -8,7 +8,7 @@ all:
   children:
     lab_machines:
       vars:
-        lab_image: debian12
+        lab_image: debian13
         ansible_user: admin
         ansible_become: true
         ansible_python_interpreter: /usr/bin/python3

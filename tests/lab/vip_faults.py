@@ -422,7 +422,7 @@ def set_up(lab: Lab, profile: str) -> None:
     """Starts the two machines and gives them the role, as a user would."""
     lab.cli("up", "--no-k8s", "--no-pve")
     for name, address in ADDRESSES.items():
-        lab.cli("direct", name, "--image", "debian12", "--address", address)
+        lab.cli("direct", name, "--image", "debian13", "--address", address)
     folder = lab.instance.dir / "vip_faults"
     folder.mkdir(exist_ok=True)
     hosts = {name: {"ansible_host": address} for name, address in ADDRESSES.items()}

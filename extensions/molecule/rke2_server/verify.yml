@@ -15,7 +15,7 @@
           - cluster.voters == ['molecule-server1', 'molecule-server2', 'molecule-server3']
           - cluster.nodes | map(attribute='ready') | unique == [true]
           - cluster.etcd.members == 3 and cluster.etcd.healthy == 3 and cluster.etcd.can_lose == 1
-          - cluster.versions.keys() | list == ['v1.35.4+rke2r1']
+          - cluster.versions.keys() | list == ['v1.34.0+rke2r1']
           - cluster.nodes | map(attribute='labels.disk') | unique == ['ssd']
           - cluster.nodes | map(attribute='labels.from') | unique == ['user']
           - cluster.nodes | map(attribute='labels') | map('dict2items') | flatten | selectattr('key', 'equalto', zone)

@@ -37,7 +37,7 @@ class Lab:
     machines: NspawnMachines
     exits: list[int] = field(default_factory=list)
 
-    def spec(self, vmid: int, address: str, image: str | None = "debian12", **changes: object) -> MachineSpec:
+    def spec(self, vmid: int, address: str, image: str | None = "debian13", **changes: object) -> MachineSpec:
         name = f"m{vmid}"
         mac = seed.mac_for(name)
         key = self.instance.ssh_key.with_suffix(".pub").read_text().strip()
@@ -78,7 +78,7 @@ class Lab:
         assert result.returncode == 0, f"{command}: {result.stdout}{result.stderr}"
         return result.stdout.strip()
 
-    def up(self, vmid: int, address: str, image: str | None = "debian12", **changes: object) -> MachineSpec:
+    def up(self, vmid: int, address: str, image: str | None = "debian13", **changes: object) -> MachineSpec:
         """A fresh machine, reachable."""
         self.machines.destroy(vmid)
         spec = self.spec(vmid, address, image, **changes)

@@ -79,7 +79,7 @@ def test_agent_reads_files_and_names_addresses(lab: Lab, one: MachineSpec) -> No
 
 
 def test_agent_that_refuses_files(lab: Lab) -> None:
-    lab.up(103, "192.0.2.103", "debian12-nofileread")
+    lab.up(103, "192.0.2.103", "debian13-nofileread")
     wait_agent(lab, 103)
     with pytest.raises(AgentRefused, match="disabled"):
         lab.machines.agent(103, "guest-file-open", {"path": "/etc/hostname", "mode": "r"}, 5)
@@ -87,7 +87,7 @@ def test_agent_that_refuses_files(lab: Lab) -> None:
 
 
 def test_agent_installed_later_by_cloud_init(lab: Lab) -> None:
-    spec = lab.spec(104, "192.0.2.104", "debian12-noagent")
+    spec = lab.spec(104, "192.0.2.104", "debian13-noagent")
     lab.machines.start(spec)
     lab.wait_ssh("192.0.2.104")
     lab.run("192.0.2.104", "cloud-init status --wait")

@@ -52,7 +52,7 @@ def test_an_image_without_the_guest_agent_gets_it_by_its_presets_user_data(lab: 
     nic = {"mac": seed.mac("prod", NAME), "ip": f"{ADDRESS}/24", "gw": "192.0.2.1"}
     key = lab.instance.ssh_key.with_suffix(".pub").read_text().strip()
     # Ubuntu's images have a group of that name.
-    user_data = presets.get("debian12").user_data + "bootcmd: [[groupadd, --system, admin]]\n"
+    user_data = presets.get("debian13").user_data + "bootcmd: [[groupadd, --system, admin]]\n"
     files = nocloud(NAME, "example.com", "admin", [key], [nic], ["192.0.2.1"], user_data=user_data)
     volume = seed.volume(seed.choose_storage(client, "pve1")["storage"], "prod", NAME, files)
     seed.ensure(client, "pve1", volume, files)
@@ -60,7 +60,7 @@ def test_an_image_without_the_guest_agent_gets_it_by_its_presets_user_data(lab: 
         "vmid": VMID,
         "name": NAME,
         "pool": "prod",
-        "scsi0": "local-lvm:0,import-from=local:import/debian12-noagent.qcow2",
+        "scsi0": "local-lvm:0,import-from=local:import/debian13-noagent.qcow2",
         "ide2": f"{volume},media=cdrom",
         "net0": f"virtio={nic['mac']},bridge=vmbr0",
         "agent": "1",

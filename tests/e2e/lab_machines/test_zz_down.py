@@ -20,7 +20,7 @@ import sys, time
 sys.path.insert(0, sys.argv[1])
 from tests.lab.machines.api import MachineSpec, Nic
 from tests.lab.machines.nspawn import NspawnMachines
-NspawnMachines().start(MachineSpec(130, "m130", "pve1", "debian12", (Nic(0, "bc:24:11:00:01:30", "vmbr0"),)))
+NspawnMachines().start(MachineSpec(130, "m130", "pve1", "debian13", (Nic(0, "bc:24:11:00:01:30", "vmbr0"),)))
 print("started", flush=True)
 time.sleep(600)
 """
@@ -33,7 +33,7 @@ def test_down_after_everything_was_killed(lab: Lab) -> None:
     assert not any(traces().values()), traces()
     lab_command("up", "--no-k8s", "--no-pve")
     lab_command("direct", "d1", "--address", "192.0.2.131")
-    lab_command("direct", "d2", "--address", "192.0.2.132", "--image", "debian12-noagent")
+    lab_command("direct", "d2", "--address", "192.0.2.132", "--image", "debian13-noagent")
     assert lab_command("ssh", "d1", "hostname").stdout.strip() == "d1"
     lab_command("freeze", "d2")
     assert "frozen" in lab_command("status").stdout

@@ -21,6 +21,7 @@ from tests.e2e.flows.test_flows import SEED
 from tests.e2e.netboot.verbs_lab import BOOT, DATA, JOIN, VerbsLab
 from tests.lab.cluster import TOP
 from tests.lab.machines.host import wait_for
+from tests.lab.rke2.pack import RELEASES
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 EXAMPLE = TOP / "examples/baked"
@@ -30,7 +31,7 @@ CLASSES["agent"]["vm"] = {"cloud_init": {"user_data": NO_SSH}}
 CLASSES["cattle"]["install_system"] = {"user_data": NO_SSH}
 CLASSES["cattle"]["vm"] = {"agent": True}
 CLASSES["plain"] = {"role": "agent", "ip_offset": 91}
-OLDER, NEWER = "v1.35.4+rke2r1", "v1.35.4+rke2r2"
+OLDER, NEWER = RELEASES
 NODES = ("prod-server1", "prod-agent1", "prod-cattle1")
 
 
@@ -43,7 +44,7 @@ class Bakery(VerbsLab):
 
     def prepare(self, verb: str, *arguments: str, **variables: Any):
         # The lab's own slipway_images would hide the example's.
-        images = {"debian13": {"volume": "local:import/debian12.qcow2"}, "node": {"bake": "debian13"}}
+        images = {"debian13": {"volume": "local:import/debian13.qcow2"}, "node": {"bake": "debian13"}}
         return super().prepare(
             verb, *arguments, **{"classes": CLASSES, "images": images, "rke2": self.release, **variables}
         )

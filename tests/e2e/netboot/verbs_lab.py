@@ -25,7 +25,7 @@ SERVICE = {
     "listen": f"{CONTROL}:8068", "boot_url": BOOT, "files_url": f"http://{CONTROL}:8067",
     "entries": f"{DATA}/entries", "baked": f"{DATA}/files/baked",
     "join": {"listen": f"{CONTROL}:8069", "url": JOIN, "certificate": f"{DATA}/join.crt", "key": f"{DATA}/join.key"},
-    "profiles": {"debian13": {"image": "debian12", "sha256": "00", "size": 1, "raw_size": 1}},
+    "profiles": {"debian13": {"image": "debian13", "sha256": "00", "size": 1, "raw_size": 1}},
 }  # fmt: skip
 
 

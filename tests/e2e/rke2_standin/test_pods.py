@@ -16,7 +16,7 @@ from tests.lab import kubernetes
 from tests.lab.kubernetes import charts, store
 
 pytestmark = pytest.mark.lab
-RELEASE = store.releases()[-1]
+RELEASE = list(store.RELEASES)[-1]
 
 
 @pytest.fixture(scope="module")

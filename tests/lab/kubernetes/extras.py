@@ -23,6 +23,7 @@ from ansible_collections.slipway.cluster.plugins.module_utils._node.objects impo
 from tests.lab.kubernetes import charts, images, programs, store
 from tests.lab.kubernetes.images import Image
 
+LOADER = "/lib64/ld-linux-x86-64.so.2"
 FLUX = "github.com/fluxcd"
 # Name -> the arguments of programs.build_as_published.
 MODULES = {
@@ -79,7 +80,7 @@ def _with_libraries(files: Mapping[str, str], **environment: str) -> dict[str, s
     """Files of an image, and the shared libraries that they load."""
     listing = programs.run(["ldd", *files.values()], **environment)
     libraries = {f"lib/{name}": path for name, path in re.findall(r"(\S+) => (/\S+)", listing)}
-    return {**files, **libraries, "lib64/ld-linux-x86-64.so.2": "/lib64/ld-linux-x86-64.so.2"}
+    return {**files, **libraries, LOADER.lstrip("/"): LOADER}
 
 
 def metallb(target: Path) -> None:
@@ -142,9 +143,8 @@ def argocd(target: Path) -> None:
 
 def ingress(target: Path) -> None:
     """Charts of RKE2's two ingress controllers. ingress-nginx can't be had: Traefik plays it, in a chart of ours."""
-    programs.unpack_conda(f"traefik={TRAEFIK.partition(':v')[2]}", target / "conda")
-    loader = "ld-linux-x86-64.so.2"
-    files = {"traefik": "conda/bin/traefik", f"lib64/{loader}": str(store.store_path() / "rules/lib" / loader)}
+    programs.unpack_conda([f"traefik={TRAEFIK.partition(':v')[2]}"], target / "conda")
+    files = {"traefik": "conda/bin/traefik", LOADER.lstrip("/"): LOADER}
     images.publish({TRAEFIK: Image(["/traefik"], files, {}, {})}, target, target / "web")
     published = programs.fetch("github.com/traefik/traefik-helm-chart", "41.6.0+incompatible") / "traefik"
     chart = target / "conda/rke2-traefik"
@@ -183,6 +183,6 @@ def build(*names: str) -> None:
             make = functools.partial(
                 programs.build_as_published, module=module, version=version, programs=wanted, inner=inner, keep=keep
             )
-            parts[_built(each).name] = (store.digest(*MODULES[each]), make)
-        parts[folder_of(name)] = ("", pack)
+            parts[_built(each).name] = store.Part(store.digest(*MODULES[each]), make)
+        parts[folder_of(name)] = store.Part("", pack)
     store.build(more=parts)

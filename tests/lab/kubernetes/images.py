@@ -36,8 +36,6 @@ class Image:
     # Path in the image -> content of a small program.
     scripts: Mapping[str, str] = field(default_factory=lambda: {"bin/ends": ENDS})
     user: str = ""
-    # Folder in the image -> folder in the store, whose files it gets.
-    folders: Mapping[str, str] = field(default_factory=dict)
 
 
 # A web server for tests.
@@ -54,24 +52,7 @@ IMAGES = {
     "registry.k8s.io/pause:3.10": Image(
         ["/bin/ends", "sleep", "99999999"], links={"sh": "busybox", "sleep": "busybox"}
     ),
-    # The chart's own names.
-    "ghcr.io/flannel-io/flannel:v0.28.11": Image(
-        ["/opt/bin/flanneld"],
-        {
-            "opt/bin/flanneld": "flannel/bin/flanneld",
-            "opt/bin/install-conf": "flannel/bin/install-conf",
-            "bin/nft": "rules/bin/nft",
-            "bin/xtables-nft-multi": "rules/bin/xtables-nft-multi",
-            "lib64/ld-linux-x86-64.so.2": "rules/lib/ld-linux-x86-64.so.2",
-        },
-        dict.fromkeys(("iptables", "ip6tables"), "xtables-nft-multi"),
-        {},
-        folders={"lib": "rules/lib"},
-    ),
-    "ghcr.io/flannel-io/flannel-cni-plugin:v1.10.0-flannel1": Image(
-        ["/bin/cp"], {**BUSYBOX, "flannel": "flannel/bin/flannel"}, {"cp": "busybox"}, {}
-    ),
-    "docker.io/coredns/coredns:1.14.3": Image(["/coredns"], {"coredns": "coredns/bin/coredns"}, {}, {}),
+    "docker.io/coredns/coredns:1.8.4": Image(["/coredns"], {"coredns": "coredns/bin/coredns"}, {}, {}),
     # Sleeps where kured would watch: its imitation is the stand-in's (`tests/lab/rke2/standin/kured.py`).
     "ghcr.io/kubereboot/kured:1.23.0": Image(
         ["/usr/bin/kured"], scripts={"bin/ends": ENDS, "usr/bin/kured": "#!/bin/sh\nexec /bin/ends sleep 99999999\n"}
@@ -97,13 +78,10 @@ def _layer(image: Image, store: Path) -> bytes:
             info.type, info.mode, info.size, info.linkname = kind, 0o755, len(content), target
             tar.addfile(info, io.BytesIO(content))
 
-        files = dict(image.files)
-        for folder, source in image.folders.items():
-            files |= {f"{folder}/{path.name}": f"{source}/{path.name}" for path in sorted((store / source).iterdir())}
-        names = [*files, *image.scripts, *(f"bin/{name}" for name in image.links), "tmp/x", "etc/x"]
+        names = [*image.files, *image.scripts, *(f"bin/{name}" for name in image.links), "tmp/x", "etc/x"]
         for folder in sorted({str(parent) for name in names for parent in Path(name).parents} - {"."}):
             add(folder, kind=tarfile.DIRTYPE)
-        for name, source in files.items():
+        for name, source in image.files.items():
             add(name, (store / source).read_bytes())
         for name, text in image.scripts.items():
             add(name, text.encode())

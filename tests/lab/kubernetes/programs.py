@@ -7,15 +7,15 @@ import json
 import os
 import shutil
 import subprocess
-import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from tests.lab.machines import sources
 from tests.lab.machines.host import LabError, die_with_parent
 from tests.lab.machines.instance import cache_dir
+from tests.tools import conda
 
-# The last Go that was packaged for Debian 12. It fetches the toolchain that the modules need.
+# Only the add-ons of extras.py are compiled. This Go downloads the toolchain that their modules need.
 GO = ("golang-1.23-go/bookworm-backports", "golang-1.23-src/bookworm-backports")
 TOOLCHAIN = "go1.26.8"
 # Modules that need a newer one.
@@ -61,10 +61,14 @@ def unpack(packages: Sequence[str], root: Path) -> None:
     shutil.rmtree(apt)
 
 
-def unpack_conda(package: str, root: Path) -> None:
-    """A program that conda-forge has ready, and whose module can't be built."""
-    options = ["--yes", "--quiet", "--no-deps", "--channel", "conda-forge", "--prefix", str(root)]
-    run(["micromamba", "create", *options, package])
+def unpack_conda(packages: Sequence[str], root: Path) -> None:
+    """Install packages from conda-forge, each given as NAME=VERSION, into a directory."""
+    try:
+        conda.install(root, packages)
+    except subprocess.CalledProcessError as error:
+        raise LabError(
+            f"could not install {', '.join(packages)} from conda-forge. Hint: check the network and https_proxy"
+        ) from error
 
 
 def go_folder() -> Path:
@@ -90,48 +94,10 @@ def go(module: Path, *arguments: str, toolchain: str = TOOLCHAIN) -> str:
     return run([f"{root}/bin/go", *arguments], module, **settings)
 
 
-def source(name: str) -> Path:
-    """A program of ours, for which the module has none that fits."""
-    return Path(__file__).with_name(name)
-
-
 def fetch(module: str, version: str) -> Path:
     """The folder of a published module; it is read-only."""
     found = go(go_folder(), "mod", "download", "-json", f"{module}@v{version}", toolchain=toolchain_of(module))
     return Path(json.loads(found)["Dir"])
-
-
-def build(
-    target: Path,
-    modules: Mapping[str, str],
-    programs: Mapping[str, str],
-    say: Callable[[str], None] = print,
-    replaced: Mapping[str, Path] | None = None,
-) -> None:
-    """Programs (name -> their package, or file) of published modules (path -> version), or of folders in their place.
-
-    All modules have one version of what they need, so that another build of the same modules compiles only what is new.
-    """
-    work = target / "module"
-    work.mkdir()
-    (work / "go.mod").write_text(f"module lab\n\ngo {TOOLCHAIN.removeprefix('go')}\n")
-    for module, version in modules.items():
-        described = go(work, "list", "-m", "-f", "{{.GoMod}}", f"{module}@v{version}").strip()
-        needs = json.loads(go(work, "mod", "edit", "-json", described))["Require"]
-        # Kubernetes has some of its modules beside it, without a version; they are published as 0.MINOR.PATCH.
-        beside = [f"{each['Path']}@v0{version[1:]}" for each in needs if each["Version"] == "v0.0.0"]
-        go(work, "mod", "edit", *(f"-require={each}" for each in (f"{module}@v{version}", *beside)))
-    for module, folder in (replaced or {}).items():
-        go(work, "mod", "edit", f"-replace={module}={folder}")
-    # Kubernetes' programs compare it with the version that they are told to report.
-    kubernetes = modules.get("k8s.io/kubernetes")
-    stamp = f" -X k8s.io/component-base/version.gitVersion=v{kubernetes}" if kubernetes else ""
-    for number, (name, package) in enumerate(programs.items(), 1):
-        begun = time.monotonic()
-        wanted = str(source(package)) if package.endswith(".go") else package
-        go(work, "build", "-ldflags", f"-s -w{stamp}", "-o", str(target / "bin" / name), wanted)
-        say(f"kubernetes: {name} is built, {time.monotonic() - begun:.0f} s, {len(programs) - number} left")
-    shutil.rmtree(work)
 
 
 def build_as_published(

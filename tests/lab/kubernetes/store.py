@@ -1,13 +1,11 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Fetch and build what the lab's real Kubernetes runs from; nothing is installed on this machine.
+"""Download the binaries and assemble the images that the lab's Kubernetes runs from.
 
-    python -m tests.lab.kubernetes.store            make what is missing
-    python -m tests.lab.kubernetes.store --all      also the second minor version where it has to be compiled
-    python -m tests.lab.kubernetes.store --print    print where it is or would be, and do nothing
+    python -m tests.lab.kubernetes.store            add the missing parts to the cache
+    python -m tests.lab.kubernetes.store --print    print the store's path without changing anything
 
-Kubernetes comes from the project's release server where that answers, or from the mirror of it that
-$SLIPWAY_KUBERNETES_URL names; else it is built, as the other Go programs always are. The rest are Debian's packages.
+Everything is prebuilt, by conda-forge or Debian. Nothing is compiled, and nothing is installed on this machine.
 """
 
 from __future__ import annotations
@@ -16,238 +14,167 @@ import argparse
 import fcntl
 import functools
 import hashlib
-import http.client
 import json
 import os
 import shutil
 import sys
 import time
-import urllib.request
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
+from typing import NamedTuple
 
-from tests.lab.kubernetes import charts, flannel, images, programs
+from tests.lab.kubernetes import charts, images, programs
 from tests.lab.machines.host import LabError
 from tests.lab.machines.instance import cache_dir
 
-# RKE2's name of a release -> Kubernetes' own.
-RELEASES = {"v1.35.4+rke2r1": "1.35.4", "v1.35.4+rke2r2": "1.35.4", "v1.36.3+rke2r1": "1.36.3"}
-PROGRAMS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "kubelet", "kubectl")
-RELEASE_SERVER = "https://dl.k8s.io/release"
-# containerd of the machines' own Debian 12 is too old for kubelets; forky's needs no newer C library than it has.
-DEBIAN = ("containerd/forky", "containernetworking-plugins/forky", "runc/bookworm", "busybox-static/bookworm")
-# What flannel writes its rules with, and all that these load: its image needs them inside.
-RULES = ("nft", "xtables-nft-multi")
-RULES_DEBIAN = tuple(
-    f"{name}/bookworm"
-    for name in (
-        "nftables", "iptables", "libnftables1", "libc6", "libedit2", "libmnl0", "libnftnl11", "libxtables12",
-        "libjansson4", "libgmp10", "libtinfo6", "libbsd0", "libmd0",
-    )
+# An older and a newer Kubernetes version, for upgrades. `make test-long` also uses a pair of different minor versions.
+# That pair cannot end in 1.34: the collection requires a stop at 1.33.7 or later, which conda-forge does not have.
+VERSIONS = tuple(os.environ.get("SLIPWAY_LAB_KUBERNETES", "1.34.0,1.34.3").split(","))
+# The stand-in's release name for each of them.
+RELEASES = {f"v{version}+rke2r1": version for version in VERSIONS}
+KUBERNETES_PACKAGES = ("kubernetes-server", "kubernetes-node", "kubernetes-client")
+KUBERNETES_BINARIES = (
+    "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "kubelet", "kubectl",
 )  # fmt: skip
-# Part -> a published module of Go, its version, and the programs that are built from it.
-MODULES = {
-    "etcd": (
-        "go.etcd.io/etcd/v3",
-        "3.6.8",
-        {
-            "etcd": "go.etcd.io/etcd/server/v3",
-            "etcdctl": "go.etcd.io/etcd/etcdctl/v3",
-            "etcdutl": "go.etcd.io/etcd/etcdutl/v3",
-        },
-    ),
-    "coredns": ("github.com/coredns/coredns", "1.14.3", {"coredns": "coredns.go"}),
-    # Versions that need no newer Kubernetes than the oldest release, or that one would be built as a newer one.
-    "helm-controller": (
-        "github.com/k3s-io/helm-controller",
-        "0.17.7",
-        {"helm-controller": "github.com/k3s-io/helm-controller"},
-    ),
-    "helm": ("helm.sh/helm/v3", "3.20.2", {"helm": "helm.sh/helm/v3/cmd/helm"}),
-}
-# What each release has as well.
-SHARED = ("debian", "etcd", "helm-controller")
+# Part name -> conda package. Each package has a statically linked binary with the part's name.
+CONDA_TOOLS = {"coredns": "coredns=1.8.4", "helm": "kubernetes-helm=3.19.0"}
+# Debian 13 has containerd 1.7 and CNI plugins without nftables support, so these two come from Debian testing.
+DEBIAN_PACKAGES = (
+    "containerd/forky", "containernetworking-plugins/forky",
+    "etcd-server/trixie", "etcd-client/trixie", "runc/trixie", "busybox-static/trixie",
+)  # fmt: skip
 
-Part = tuple[str, Callable[[Path], None]]
+
+class Part(NamedTuple):
+    """One directory of the store."""
+
+    # A digest of the part's inputs. The part is rebuilt when it changes.
+    key: str
+    # Fills the empty directory that it is given.
+    make: Callable[[Path], None]
 
 
 def digest(*inputs: object) -> str:
+    """Return a short, stable hash of JSON-serializable values."""
     return hashlib.sha256(json.dumps(inputs).encode()).hexdigest()[:12]
 
 
-def releases() -> tuple[str, str]:
-    """An older and a newer release, for upgrades: of two minor versions once both are there."""
-    first, second, last = RELEASES
-    return first, last if (store_path() / last).exists() else second
+def recipe() -> dict[str, Part]:
+    """Return the parts of the store by name, in the order in which they must be made."""
+    parts = {"debian": Part(digest(DEBIAN_PACKAGES), _unpack_debian_packages)}
+    for name, package in CONDA_TOOLS.items():
+        parts[name] = _conda_part([package], [name])
+    for version in VERSIONS:
+        parts[version] = _conda_part([f"{name}={version}" for name in KUBERNETES_PACKAGES], KUBERNETES_BINARIES)
+    archives = {f"{path.parent.name}.tgz": charts.archive(path.parent) for path in charts.HERE.glob("*/Chart.yaml")}
 
-
-def _modules(kubernetes: str) -> dict[str, str]:
-    return {"k8s.io/kubernetes": kubernetes, **{module: version for module, version, _ in MODULES.values()}}
-
-
-def recipe(say: Callable[[str], None] = print) -> dict[str, Part]:
-    """Part -> what it is made from, and how."""
-    parts: dict[str, Part] = {
-        "debian": (digest(DEBIAN), debian),
-        "rules": (digest(RULES, RULES_DEBIAN), rules),
-    }
-    oldest = _modules(next(iter(RELEASES.values())))
-    for name, (module, version, wanted) in MODULES.items():
-        own = [programs.source(package).read_text() for package in wanted.values() if package.endswith(".go")]
-        make = functools.partial(programs.build, modules=oldest, programs=wanted, say=say)
-        parts[name] = (digest(module, version, wanted, own, oldest, programs.TOOLCHAIN), make)
-    recipe_text = Path(flannel.__file__).read_text()
-    make = functools.partial(flannel.build, modules=oldest, say=say)
-    parts["flannel"] = (digest(recipe_text, oldest, programs.TOOLCHAIN), make)
-    for version in dict.fromkeys(RELEASES.values()):
-        built = digest(version, PROGRAMS, _modules(version), programs.TOOLCHAIN)
-        parts[version] = (built, functools.partial(kubernetes, version=version, say=say))
-    packed_charts = {
-        f"{each.parent.name}.tgz": charts.archive(each.parent) for each in charts.HERE.glob("*/Chart.yaml")
-    }
-
-    def pack_charts(target: Path) -> None:
-        for name, archive in packed_charts.items():
+    def write_charts(target: Path) -> None:
+        for name, archive in archives.items():
             (target / name).write_bytes(archive)
 
-    parts["charts"] = (digest(sorted(archive.hex() for archive in packed_charts.values())), pack_charts)
-    packed = digest(Path(images.__file__).read_text(), images.HELM_JOB, *(each for each, _ in parts.values()))
-
-    def pack(target: Path) -> None:
-        (target / "images.tar").write_bytes(images.archive(images.IMAGES, store_path()))
-        images.publish(images.PROBE, store_path(), target / "web")
-        (target / "hosts/_default").mkdir(parents=True)
-        (target / "hosts/_default/hosts.toml").write_text(images.HOSTS)
-
-    return {**parts, "images": (packed, pack)}
+    parts["charts"] = Part(digest(sorted(archive.hex() for archive in archives.values())), write_charts)
+    image_inputs = [parts[name].key for name in ("debian", *CONDA_TOOLS)]
+    parts["images"] = Part(digest(Path(images.__file__).read_text(), images.HELM_JOB, *image_inputs), _write_images)
+    return parts
 
 
 def store_path() -> Path:
-    return cache_dir() / f"kubernetes-{digest(*(each for each, _ in recipe().values()))}"
+    """Return the store's directory, whether or not it exists."""
+    return cache_dir() / f"kubernetes-{digest(*(part.key for part in recipe().values()))}"
 
 
-def _download(url: str, seconds: float = 60) -> bytes:
-    try:
-        with urllib.request.urlopen(url, timeout=seconds) as answer:
-            return bytes(answer.read())
-    except (OSError, http.client.HTTPException) as error:
-        raise LabError(f"{url}: {error!r}") from error
+def _conda_part(packages: Sequence[str], binaries: Sequence[str]) -> Part:
+    return Part(digest(packages, binaries), functools.partial(_unpack_conda_binaries, packages, binaries))
 
 
-def _official(target: Path, version: str, server: str) -> None:
+def _unpack_conda_binaries(packages: Sequence[str], binaries: Sequence[str], target: Path) -> None:
+    prefix = target / "conda"
+    programs.unpack_conda(packages, prefix)
     (target / "bin").mkdir()
-    for name in PROGRAMS:
-        url = f"{server.rstrip('/')}/v{version}/bin/linux/amd64/{name}"
-        expected, data = _download(f"{url}.sha256").decode().split()[0], _download(url)
-        if hashlib.sha256(data).hexdigest() != expected:
-            raise LabError(f"{url}: not what its checksum says")
-        (target / "bin" / name).write_bytes(data)
-        (target / "bin" / name).chmod(0o755)
+    for name in binaries:
+        (prefix / "bin" / name).rename(target / "bin" / name)
+    shutil.rmtree(prefix)
 
 
-def _can_download() -> bool:
-    """Whether Kubernetes needn't be compiled."""
-    try:
-        if os.environ.get("SLIPWAY_KUBERNETES_URL"):
-            return True
-        return bool(_download(f"{RELEASE_SERVER}/stable.txt", 5))
-    except LabError:
-        return False
-
-
-def kubernetes(target: Path, version: str, say: Callable[[str], None] = print) -> None:
-    mirror = os.environ.get("SLIPWAY_KUBERNETES_URL")
-    if _can_download():
-        _official(target, version, mirror or RELEASE_SERVER)
-    else:
-        programs.build(target, _modules(version), {name: f"k8s.io/kubernetes/cmd/{name}" for name in PROGRAMS}, say)
-
-
-def debian(target: Path) -> None:
+def _unpack_debian_packages(target: Path) -> None:
     root = target / "root"
-    programs.unpack(DEBIAN, root)
+    programs.unpack(DEBIAN_PACKAGES, root)
     (target / "bin").mkdir()
-    for folder in ("bin", "usr/bin", "usr/sbin"):
-        for program in (root / folder).iterdir():
-            if not program.is_symlink():
-                program.rename(target / "bin" / program.name)
+    for directory in ("usr/bin", "usr/sbin"):
+        for binary in (root / directory).iterdir():
+            if not binary.is_symlink():
+                binary.rename(target / "bin" / binary.name)
     (root / "usr/lib/cni").rename(target / "cni")
     shutil.rmtree(root)
 
 
-def rules(target: Path) -> None:
-    root = target / "root"
-    programs.unpack(RULES_DEBIAN, root)
-    (target / "bin").mkdir()
-    for program in RULES:
-        (root / "usr/sbin" / program).rename(target / "bin" / program)
-    (target / "lib").mkdir()
-    for folder in ("lib", "usr/lib"):
-        for library in (root / folder / "x86_64-linux-gnu").glob("*.so.*"):
-            shutil.copy(library, target / "lib")
-    shutil.rmtree(root)
+def _write_images(target: Path) -> None:
+    (target / "images.tar").write_bytes(images.archive(images.IMAGES, store_path()))
+    images.publish(images.PROBE, store_path(), target / "web")
+    (target / "hosts/_default").mkdir(parents=True)
+    (target / "hosts/_default/hosts.toml").write_text(images.HOSTS)
 
 
-def _part(name: str, part: Part) -> Path:
-    return cache_dir() / "kubernetes-parts" / f"{name}-{part[0]}"
+def _make_part(name: str, part: Part) -> Path:
+    """Return the part's directory in the cache. An interrupted build leaves no directory of that name."""
+    directory = cache_dir() / "kubernetes-parts" / f"{name}-{part.key}"
+    if not directory.exists():
+        unfinished = directory.with_name(f".{directory.name}")
+        shutil.rmtree(unfinished, ignore_errors=True)
+        unfinished.mkdir(mode=0o755, parents=True)
+        part.make(unfinished)
+        unfinished.rename(directory)
+    return directory
 
 
-def _make(part: Path, make: Callable[[Path], None]) -> None:
-    unfinished = part.with_name(f".{part.name}")
+def _add_to_store(store: Path, name: str, source: Path) -> None:
+    unfinished = store / f".{name}"
     shutil.rmtree(unfinished, ignore_errors=True)
-    unfinished.mkdir(mode=0o755, parents=True)
-    make(unfinished)
-    unfinished.rename(part)
+    # Hard links, so that a part is stored only once.
+    programs.run(["cp", "--archive", "--link", str(source), str(unfinished)])
+    for release, version in RELEASES.items():
+        if version == name:
+            # The stand-in looks for all binaries in the directory of its release.
+            for binary in (store / "debian/bin").iterdir():
+                (unfinished / "bin" / binary.name).symlink_to(f"../../{binary.relative_to(store)}")
+            (store / release).unlink(missing_ok=True)
+            (store / release).symlink_to(name)
+    unfinished.rename(store / name)
 
 
-def build(say: Callable[[str], None] = print, more: Mapping[str, Part] | None = None, every: bool = False) -> Path:
-    """Make what the cache lacks: after a break, or when the recipe of one part has changed, only that.
+def build(say: Callable[[str], None] = print, more: Mapping[str, Part] | None = None) -> Path:
+    """Make the parts that the store lacks, and return its directory.
 
-    The second minor version is left out where it would have to be compiled, unless `every` is set.
+    Args:
+        say: Receives one line of progress per part.
+        more: Additional parts by name; see extras.py.
+
+    Raises:
+        LabError: A download or a command failed. Completed parts are kept for the next call.
     """
     store = store_path()
-    parts = {**recipe(say), **(more or {})}
-    _first, *others = dict.fromkeys(RELEASES.values())
-    left_out = [name for name in others if name in parts and not _part(name, parts[name]).exists()]
-    if left_out and not every and not _can_download():
-        parts = {name: part for name, part in parts.items() if name not in left_out}
+    parts = {**recipe(), **(more or {})}
     if all((store / name).exists() for name in parts):
-        return store  # without waiting for somebody who builds others
+        return store  # without waiting for another process that is adding extras
     store.mkdir(parents=True, exist_ok=True)
     with open(cache_dir() / "kubernetes.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        missing = {name: each for name, each in parts.items() if not (store / name).exists()}
-        for number, (name, (made_of, make)) in enumerate(missing.items(), 1):
-            begun = time.monotonic()
-            part = _part(name, (made_of, make))
-            if not part.exists():
-                _make(part, make)
-            shutil.rmtree(store / f".{name}", ignore_errors=True)
-            # Of hard links, so that a part is stored once.
-            programs.run(["cp", "--archive", "--link", str(part), str(store / f".{name}")])
-            if name in RELEASES.values():
-                for program in (each for part in SHARED for each in (store / part / "bin").iterdir()):
-                    (store / f".{name}/bin" / program.name).symlink_to(f"../../{program.relative_to(store)}")
-            for release in (release for release, version in RELEASES.items() if version == name):
-                (store / release).unlink(missing_ok=True)
-                (store / release).symlink_to(name)
-            (store / f".{name}").rename(store / name)
-            say(f"kubernetes: {number} of {len(missing)}, {name}, {time.monotonic() - begun:.1f} s")
-        # Some gigabytes that only an unfinished build goes on from.
+        missing = [name for name in parts if not (store / name).exists()]
+        for number, name in enumerate(missing, 1):
+            started = time.monotonic()
+            _add_to_store(store, name, _make_part(name, parts[name]))
+            say(f"kubernetes: {number} of {len(missing)}, {name}, {time.monotonic() - started:.1f} s")
+        # Go's caches, if extras were compiled. They take gigabytes and only help an interrupted build.
         shutil.rmtree(programs.go_folder(), ignore_errors=True)
     return store
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=(__doc__ or "").splitlines()[0])
-    parser.add_argument("--all", action="store_true", help="also what only long tests need")
-    parser.add_argument("--print", action="store_true", help="print its path without fetching anything")
+    parser.add_argument("--print", action="store_true", help="print the store's path without downloading anything")
     options = parser.parse_args()
-    if options.print:
-        print(store_path())
-        return
     try:
-        print(build(every=options.all))
+        print(store_path() if options.print else build())
     except LabError as error:
         sys.exit(f"kubernetes: {error}")
 

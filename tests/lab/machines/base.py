@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The machines' root filesystems, built once per recipe and kept in the cache.
 
-`debian12` is a whole Debian; the others are layers of a few files on top of it (overlayfs), as the machines' own disks
+`debian13` is a whole Debian; the others are layers of a few files on top of it (overlayfs), as the machines' own disks
 are.  `python -m tests.lab.machines.base` builds what is missing and prints where it is.
 """
 
@@ -24,7 +24,7 @@ from tests.lab.machines.instance import cache_dir
 from tests.lab.net import proxy
 
 RECIPE = Path(__file__).resolve().parent.parent / "base"
-BASES = ("debian12", "debian12-noagent", "debian12-nofileread")
+BASES = ("debian13", "debian13-noagent", "debian13-nofileread")
 
 
 def _lines(path: Path) -> list[str]:
@@ -55,8 +55,8 @@ def layers(image: str, folder: Path | None = None) -> list[Path]:
     folder = folder or _folder()
     if not (folder / ".complete").exists():
         raise LabError("the machines' base is not built: run `tests/lab/lab up`")
-    whole = folder / "debian12"
-    return [whole] if image == "debian12" else [folder / image, whole]
+    whole = folder / "debian13"
+    return [whole] if image == "debian13" else [folder / image, whole]
 
 
 def _run(command: list[str], log: Path) -> None:
@@ -144,7 +144,7 @@ def _without_file_read(root: Path) -> None:
     folder.mkdir(exist_ok=True)
     refused = ("guest-file-open", "guest-file-close", "guest-file-read", "guest-file-write", "guest-file-seek",
                "guest-file-flush")  # fmt: skip
-    (folder / "qemu-ga.conf").write_text(f"[general]\nblacklist={','.join(refused)}\n")
+    (folder / "qemu-ga.conf").write_text(f"[general]\nblock-rpcs={','.join(refused)}\n")
 
 
 def build(progress: Callable[[str], None] = print) -> Path:
@@ -160,9 +160,9 @@ def build(progress: Callable[[str], None] = print) -> Path:
         log = folder.with_name(folder.name + ".log")
         log.write_text("")
         folder.mkdir(mode=0o755)
-        _debian(folder / "debian12", log)
-        _layer(folder / "debian12", folder / "debian12-noagent", _without_agent(log))
-        _layer(folder / "debian12", folder / "debian12-nofileread", _without_file_read)
+        _debian(folder / "debian13", log)
+        _layer(folder / "debian13", folder / "debian13-noagent", _without_agent(log))
+        _layer(folder / "debian13", folder / "debian13-nofileread", _without_file_read)
         (folder / ".complete").touch()
     return folder
 

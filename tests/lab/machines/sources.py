@@ -11,7 +11,7 @@ from pathlib import Path
 
 from tests.lab.machines.host import LabError
 
-SUITE = "bookworm"
+SUITE = "trixie"
 _SUFFIXES = ("", "-updates", "-security", "-backports")
 
 

@@ -19,7 +19,7 @@ from tests.lab.kubernetes import store
 
 HERE = Path(__file__).resolve().parent
 # The older one first.
-RELEASES = store.releases()
+RELEASES = tuple(store.RELEASES)
 K3S_RELEASES = tuple(release.replace("+rke2r", "+k3s") for release in RELEASES)
 CHANNELS = {
     "stable": RELEASES[-1],

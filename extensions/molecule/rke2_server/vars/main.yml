@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-rke2_server_version: v1.35.4+rke2r1
+rke2_server_version: v1.34.0+rke2r1
 rke2_server_artifact_url: http://192.0.2.1:8080/rke2/releases/download
 rke2_server_config:
   cni: canal

@@ -25,8 +25,6 @@ PAUSE = "registry.k8s.io/pause:3.10"
 # RKE2's image of kube-proxy has one. Without it nft lists numbers, and kube-proxy deletes its own rules as unknown.
 PROTOCOLS = Path("/etc/protocols")
 CONTROLLERS = Path("/sys/fs/cgroup/cgroup.controllers")
-# Not 45 s, for which nobody installs charts after the Helm controller's leader has died: tests wait for it.
-ELECTION = {"CATTLE_ELECTION_LEASE_DURATION": "15s", "CATTLE_ELECTION_RENEW_DEADLINE": "10s"}
 
 # Where the kernel has no controllers to give (or its owner no right to lower the score of a process), runc refuses to
 # start what asks for them.
@@ -71,7 +69,7 @@ class Containers:
             to = None if SHELL.embedded and name == "kubelet" else out
             process = subprocess.Popen(
                 ["setpriv", "--pdeathsig", "KILL", self.binary(name), *argv],
-                stdin=subprocess.DEVNULL, stdout=to, stderr=to, env={**ELECTION, **os.environ, "PATH": path},
+                stdin=subprocess.DEVNULL, stdout=to, stderr=to, env={**os.environ, "PATH": path},
             )  # fmt: skip
         log.info(f"Running {name}, pid {process.pid}")
         return process
@@ -111,7 +109,7 @@ class Containers:
             f"plugins.'{cri}.images'.registry": {"config_path": str(self.store() / "images/hosts")},
             f"plugins.'{cri}.runtime'": {"disable_cgroup": not self.limits, "disable_apparmor": True},
             f"plugins.'{cri}.runtime'.cni": {
-                "bin_dirs": [str(Path(self.binary("runc")).resolve().parents[1] / "cni"), "/opt/cni/bin"],
+                "bin_dirs": [str(Path(self.binary("runc")).resolve().parents[1] / "cni")],
                 "conf_dir": "/etc/cni/net.d",
             },
             f"plugins.'{cri}.runtime'.containerd.runtimes.runc": {"runtime_type": "io.containerd.runc.v2"},

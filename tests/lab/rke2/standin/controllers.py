@@ -86,7 +86,12 @@ def parse_time(text: str) -> datetime.datetime:
 # ---- what the cluster needs once
 
 
-def crd(plural: str, kind: str, group: str, version: str) -> Object:
+def crd(plural: str, kind: str, group: str, version: str, spec_fields: Object) -> Object:
+    """Return a CustomResourceDefinition. `spec_fields` has the OpenAPI schema of each field of `spec`."""
+    properties = {
+        "spec": {"type": "object", "properties": spec_fields},
+        "status": {"type": "object", "x-kubernetes-preserve-unknown-fields": True},
+    }
     return {
         "apiVersion": "apiextensions.k8s.io/v1",
         "kind": "CustomResourceDefinition",
@@ -101,17 +106,18 @@ def crd(plural: str, kind: str, group: str, version: str) -> Object:
                     "served": True,
                     "storage": True,
                     "subresources": {"status": {}},
-                    "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}},
+                    "schema": {"openAPIV3Schema": {"type": "object", "properties": properties}},
                 }
             ],
         },
     }
 
 
-def prepare_cluster(kube: Kube) -> None:
-    definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
-    # The Helm controller makes its own.
-    kube.create(definitions, crd("addons", "Addon", "k3s.cattle.io", "v1"))
+def prepare_cluster(kube: Kube, definitions: list[Object]) -> None:
+    """Create the given CustomResourceDefinitions, that of Addon, and the role of the nodes' controller user."""
+    addon = crd("addons", "Addon", "k3s.cattle.io", "v1", dict.fromkeys(("source", "checksum"), {"type": "string"}))
+    for definition in (addon, *definitions):
+        kube.create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition)
     rules = [
         {"apiGroups": [""], "resources": ["nodes", "endpoints", "pods"], "verbs": ["get", "list", "watch"]},
         {"apiGroups": ["discovery.k8s.io"], "resources": ["endpointslices"], "verbs": ["get", "list", "watch"]},

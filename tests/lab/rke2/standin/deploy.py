@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import base64
 import hashlib
-import json
 import subprocess
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -24,23 +23,17 @@ ADDONS = "/apis/k3s.cattle.io/v1/namespaces/kube-system/addons"
 INTERVAL = 3.0  # 15 s in RKE2
 PACKAGED = ("rke2-coredns", "rke2-metrics-server", "rke2-ingress-nginx", "rke2-traefik", "rke2-runtimeclasses")
 
-# Whichever is asked for, pods get flannel's network.
-NETWORKS = ("rke2-canal", "rke2-calico", "rke2-cilium", "rke2-flannel")
-NETWORK_PLUGINS = {
-    "cniVersion": "0.3.1",
-    "name": "cbr0",
-    "plugins": [
-        {"type": "flannel", "delegate": {"hairpinMode": True, "isDefaultGateway": True}},
-        {"type": "portmap", "backend": "nftables", "capabilities": {"portMappings": True}},
-    ],
-}
-NETWORK = {"flannel": {"enableNFTables": True, "cniConf": json.dumps(NETWORK_PLUGINS)}}
-
-
 # Ingress controllers cost time that most tests don't need to spend. They run where the servers have this manifest,
 # whose text names the store's folder with their charts (tests/lab/kubernetes/extras.py).
 WITH_INGRESS = "slipway-declared-lab-ingress.yaml"
 INGRESS = ("rke2-ingress-nginx", "rke2-traefik")
+
+
+def has_pod_network(config: dict[str, Any]) -> bool:
+    """Return whether a server's configuration asks for a CNI. Without one, nodes never become Ready."""
+    if NAME == "k3s":
+        return config.get("flannel-backend") != "none"
+    return any(name not in ("", "none") for item in config["cni"] for name in item.split(","))
 
 
 def packaged_charts(cni: list[str], disabled: list[str], ingress: list[str] | None = None) -> list[str]:
@@ -55,8 +48,6 @@ def chart(name: str, values: dict[str, str], extra: str = "") -> str:
     """As RKE2 ships them, with the archive inside. Without one the Helm controller leaves them alone."""
     spec: dict[str, Any] = {"bootstrap": True, "set": values}
     archive = IMAGES / f"charts/{name}.tgz"
-    if name in NETWORKS:
-        spec["valuesContent"], archive = json.dumps(NETWORK), IMAGES / "flannel/chart.tgz"
     if name in INGRESS and extra:
         spec, archive = {}, IMAGES / extra / f"{name}.tgz"
     if archive.exists():
@@ -70,13 +61,12 @@ def write_packaged(server: Server, directory: Path) -> None:
         server.config["cni"], server.config.get("disable") or [], server.config.get("ingress-controller")
     )
     if NAME == "k3s":  # the network is a part of its program; of its other parts only DNS is here
-        wanted = ["rke2-flannel"] * (server.config.get("flannel-backend") != "none") + ["rke2-coredns"]
+        wanted = ["rke2-coredns"]
     marker = directory / WITH_INGRESS
     extra = yaml.safe_load(marker.read_text())["data"]["folder"] if marker.exists() else ""
     values = {
         "global.clusterDNS": server.service_address(10),
         "global.clusterDomain": server.config["cluster-domain"],
-        "podCidr": server.cluster["clusterCIDR"],
     }
     for name in wanted:
         pki.write(directory / f"{name}.yaml", chart(name, values, extra))

@@ -20,7 +20,7 @@ from typing import Any, NoReturn
 
 import yaml
 
-from . import log, pki
+from . import log, network, pki
 from .config import CONFIG_FILE
 from .containers import Containers
 from .kube import Kube
@@ -128,6 +128,7 @@ class Node:
         ipaddress.ip_address(self.ip)
         # First networks of pods and services, and the domain.
         self.cluster: dict[str, str] = {}
+        self.has_pod_network = False
         self.containers = Containers(self)
 
     # ---- what the machine is
@@ -224,11 +225,14 @@ class Node:
         for key in ("clusterCIDR", "serviceCIDR"):
             self.cluster[key] = settings[key][0].split(",")[0]
         self.cluster["clusterDomain"] = settings["clusterDomain"]
+        self.has_pod_network = settings["hasPodNetwork"]
 
     def start_node(self) -> None:
         self.until(self.containers.ready, "Waiting for containerd startup", 0.1)
         self.start_kubelet()
         self.containers.start_proxy()
+        if self.has_pod_network:
+            threading.Thread(target=network.run, args=(self,), name="network", daemon=True).start()
 
     def start_kubelet(self) -> None:
         """It dies with the service. Only the main thread may start it: its end is the signal."""

@@ -13,7 +13,7 @@ from http.client import HTTPSConnection
 from pathlib import Path
 from typing import Any
 
-from . import controllers, deploy, kured, log, pki, snapshot, tokens
+from . import controllers, deploy, helm, kured, log, pki, snapshot, tokens
 from .etcd import DuplicateName, Etcd, Member, config_text, first_answer, new_member_name, plan_join, retriable
 from .kube import Kube, condition
 from .node import CERTIFICATES, Node, kubeconfig, notify
@@ -42,7 +42,6 @@ LEASE = 10
 # Seconds between a Ready node and a service that is up.
 LATE = float(os.environ.get("STANDIN_LATE", "2"))
 OWN_API = f"https://127.0.0.1:{SHELL.api_port}"
-HELM_JOB = "docker.io/rancher/klipper-helm:lab"
 
 
 def override(argv: list[str], extra: list[str]) -> list[str]:
@@ -412,11 +411,6 @@ class Server(Node):
         arguments = self.config.get("kube-controller-manager-arg") or []
         self.pods.ensure("kube-controller-manager", override(manager, arguments))
         self.pods.ensure("kube-scheduler", override(scheduler, self.config.get("kube-scheduler-arg") or []))
-        # In RKE2 it is a part of the service: one of the servers leads, and the others wait.
-        self.containers.keep(
-            "helm-controller",
-            [f"--kubeconfig={c}/supervisor.kubeconfig", f"--node-name={self.name}", f"--default-job-image={HELM_JOB}"],
-        )
 
     def end_with_machine(self) -> None:
         """Otherwise etcd and the API server wait for each other, until systemd kills them after 90 s."""
@@ -448,7 +442,6 @@ class Server(Node):
             # It loses its leases without its etcd, and ends. systemd starts it again, and then it joins anew.
             threading.Timer(LEASE, os._exit, [1]).start()
         self.joined = self.api_up = False
-        self.containers.end("helm-controller")
         for name in ("kube-scheduler", "kube-controller-manager", "kube-apiserver", "etcd"):
             self.pods.remove(name)
         pki.write(self.etcd_dir / "tombstone", "")
@@ -514,6 +507,7 @@ class Server(Node):
             "clusterCIDR": self.config["cluster-cidr"],
             "serviceCIDR": self.config["service-cidr"],
             "clusterDomain": self.config["cluster-domain"],
+            "hasPodNetwork": deploy.has_pod_network(self.config),
         }
 
     def api_addresses(self) -> list[str]:
@@ -628,7 +622,7 @@ class Server(Node):
         self.until(self.admin().ready, "Waiting for API server to become available", 0.5)
         self.api_up = True
         self.start_controllers()
-        controllers.prepare_cluster(self.admin())
+        controllers.prepare_cluster(self.admin(), helm.definitions())
         self.until(self.own_certificates, "Waiting for this node's certificates", 5)
         self.write_kubelet_config(OWN_API)  # a server's kubelet uses its own API server
         self.learn_cluster(self.cluster_settings())
@@ -670,6 +664,7 @@ class Server(Node):
         threads = {
             "controllers": (controllers.run, (self,)),
             "deploy": (deploy.run, (self,)),
+            "helm": (helm.run, (self,)),
             "snapshots": (snapshot.run_schedule, (self,)),
             "kured": (kured.run, (kube, self.name, self.stopping)),
         }

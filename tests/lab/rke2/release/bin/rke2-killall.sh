@@ -36,7 +36,7 @@ if [ -e /sys/fs/cgroup/kubepods/cgroup.kill ]; then
 fi
 pkill -KILL -f 'containerd-shim-runc-v2 -namespace k8s.io'
 awk '$2 ~ "^(/run/k3s|/run/netns/cni-|/var/lib/kubelet/)" {print $2}' /proc/self/mounts | sort -r | xargs -r umount -l
-rm -rf /run/k3s /run/flannel /run/netns/cni-* /var/lib/cni
+rm -rf /run/k3s /run/netns/cni-* /var/lib/cni
 for table in 'ip kube-proxy' 'ip6 kube-proxy' 'ip flannel-ipv4' 'inet cni_hostport'; do
     nft "delete table $table" 2>/dev/null || true
 done
