@@ -3,6 +3,7 @@
 ---
 all:
   vars:
+    ansible_user: admin
     slipway_cluster: home
     slipway_endpoint: {vip: 192.0.2.10}
   children:

@@ -3,6 +3,7 @@
 ---
 all:
   vars:
+    ansible_user: admin
     slipway_cluster: home
     slipway_distribution: k3s
     slipway_k3s:

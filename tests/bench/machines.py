@@ -128,7 +128,7 @@ def _sampled(sample: int) -> str:
 def _created(side: Bench, report: Report) -> None:
     side.sim.ask("POST", "/storages/shared", {"lock_seconds": LOCK_SECONDS})
     cost = side.ansible(
-        "ansible-playbook", "-i", "localhost,", ours(side, 1024, storage="shared", image="local:import/debian12.qcow2")
+        "ansible-playbook", "-i", "localhost,", ours(side, 1024, storage="shared", image="local:import/debian13.qcow2")
     )
     state = side.sim.ask("GET", "/state")
     made = [volid for volid in state["volumes"]["shared"]["*"] if "/vm-" in volid]
@@ -142,7 +142,7 @@ def _created(side: Bench, report: Report) -> None:
 def _created_by_others(side: Bench, report: Report) -> None:
     """The same with theirs, ten at once: it doesn't know that a lock is worth another try."""
     side.sim.ask("POST", "/storages/shared", {"lock_seconds": LOCK_SECONDS})
-    disk = "shared:0,import-from=local:import/debian12.qcow2"
+    disk = "shared:0,import-from=local:import/debian13.qcow2"
     hosts = {name: {"pve_node": NODES[index % 3]} for index, name in enumerate(names())}
     inventory = side.write("hosts.yml", {"all": {"hosts": hosts}})
     options = {

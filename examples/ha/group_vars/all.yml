@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # A highly available cluster: 2 load balancers, 3 servers, 2 agents over 3 Proxmox VE nodes.
-# The demo (make demo) runs exactly this file in the lab.
+# `make demo` runs this file in the lab, with only its SSH key and the download URLs changed.
 # The Proxmox API is found through PROXMOX_HOST, PROXMOX_USER, PROXMOX_TOKEN_ID, PROXMOX_TOKEN_SECRET and PROXMOX_CA_PATH.
 ---
 slipway_cluster: prod
@@ -35,6 +35,6 @@ slipway_classes:
   agent: {role: agent, count: 2, cores: 8, memory: 16384, disk: 200, image: debian13, ip_offset: 41}
 
 slipway_rke2:
-  version: v1.35.7+rke2r1
+  channel: stable
   config:
     cni: canal

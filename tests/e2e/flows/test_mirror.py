@@ -13,7 +13,6 @@ from tests.lab.cluster import OLD, TOP, Lab
 from tests.lab.kubernetes import extras
 from tests.lab.machines.daemons import Daemon
 from tests.lab.machines.instance import Instance
-from tests.lab.pve.scenarios import IMAGES
 from tests.lab.rke2 import upstream
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
@@ -66,7 +65,6 @@ def test_a_cluster_from_a_mirror_alone(lab):
     given = {
         f"slipway_{name}": {"channel": "stable", "architectures": architectures[name], **urls},
         "slipway_kured": {"chart_url": f"{home}{upstream.CHART}"},
-        "slipway_images": IMAGES,
     }
 
     def run(verb: str, *arguments: str, **more: object):

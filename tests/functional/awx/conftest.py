@@ -14,7 +14,6 @@ import yaml
 from tests.functional.pve_modules.helpers import KEY
 from tests.lab.awx.keys import private_key
 from tests.lab.awx.server import Server
-from tests.lab.pve.scenarios import IMAGES
 from tests.lab.pve.server import Simulator
 
 BUILDER = "3.2.0"
@@ -42,7 +41,6 @@ def project(tmp_path):
     variables = yaml.safe_load(path.read_text())
     variables["slipway_ssh"]["public_keys"] = [KEY]
     variables["slipway_rke2"] = {"version": "v1.35.7+rke2r1"}
-    variables["slipway_images"] = IMAGES
     variables["slipway_release_check"] = False
     path.write_text(yaml.safe_dump(variables))
     (tmp_path / "key").write_text(private_key())

@@ -91,7 +91,7 @@ def test_answers_that_are_lost_twice(lab: Lab, path: str, call, after: bool) -> 
 def test_a_disk_is_imported_once(lab: Lab, after: bool, slow: bool) -> None:
     """The task whose number got lost may still be at it when the VM is looked at again."""
     lab.ok("proxmox_vm", **PROD, **machine(state="present"))
-    disks = {"scsi1": {"image": "local:import/debian12.qcow2", "size": 5}}
+    disks = {"scsi1": {"image": "local:import/debian13.qcow2", "size": 5}}
     lose(lab, "POST", "/config$", times=2, after=after)
     lab.sim.set_speed(0.3 if slow else 0)
     try:

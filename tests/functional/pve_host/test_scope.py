@@ -145,7 +145,7 @@ def test_vms_outside_the_pool_are_not_seen(token):
         ("PUT", "/storage/local", {"content": "iso"}),
         ("POST", "/nodes/pve1/network", {"iface": "vmbr9", "type": "bridge"}),
         ("PUT", "/cluster/options", {"console": "html5"}),
-        ("DELETE", "/nodes/pve1/storage/local/content/local:import/debian12.qcow2", {}),
+        ("DELETE", "/nodes/pve1/storage/local/content/local:import/debian13.qcow2", {}),
     ],
 )
 def test_nothing_outside_can_be_changed(token, client, method, path, params):

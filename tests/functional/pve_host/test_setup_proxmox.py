@@ -16,7 +16,6 @@ import yaml
 
 from tests.functional.pve_host.helpers import ENVIRONMENT, ROOT, read_environment
 from tests.functional.pve_modules.helpers import ADMIN, machine
-from tests.lab.pve.scenarios import IMAGES
 from tests.unit.spec_check.example import SPEC
 
 TOP = Path(__file__).resolve().parents[3]
@@ -178,7 +177,7 @@ def test_the_driver_for_volumes_gets_a_token_that_may_do_no_more(host):
     }
     assert play(host, **storage)[1] == 0
 
-    cluster = {**SPEC, **storage, "slipway_release_check": False, "slipway_images": IMAGES}
+    cluster = {**SPEC, **storage, "slipway_release_check": False}
     assert "default class proxmox on local-lvm" in play(host, verb="preflight", slipway_storage_api=api, **cluster)[0]
     # The cluster's own token may much more, but not delete volumes.
     other = {**api, **{key: read_environment(host.file)[key] for key in ("api_token_id", "api_token_secret")}}

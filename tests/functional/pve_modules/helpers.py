@@ -123,7 +123,7 @@ def machine(name: str = "prod-agent1", **changes: t.Any) -> dict[str, t.Any]:
         "memory": 2048,
         "storage": "local-lvm",
         "disk": 10,
-        "image": "local:import/debian12.qcow2",
+        "image": "local:import/debian13.qcow2",
         "nics": [{"bridge": "vmbr0", "mac": "bc:24:11:00:00:41"}],
         "cloud_init": {
             "user": "admin",

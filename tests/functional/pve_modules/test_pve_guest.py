@@ -34,7 +34,7 @@ def start(lab, *images):
 
 
 def test_keys_of_all_machines_at_once(lab):
-    names = start(lab, "debian12", "debian12", "debian12")
+    names = start(lab, "debian13", "debian13", "debian13")
     with lab.only_reads():
         result = lab.ok("proxmox_host_keys", cluster="prod", names=names, timeout=20)
     assert set(result["hosts"]) == set(names) and result["failed_hosts"] == []
@@ -49,7 +49,7 @@ def test_keys_of_all_machines_at_once(lab):
 
 
 def test_machines_that_give_no_keys_are_all_named_with_the_way_out(lab):
-    names = start(lab, "debian12", "debian12-noagent", "debian12-nofileread")
+    names = start(lab, "debian13", "debian13-noagent", "debian13-nofileread")
     result = lab.fails(
         "proxmox_host_keys",
         "2 of 3 machines",
@@ -87,7 +87,7 @@ def test_an_agent_that_may_read_files_after_the_first_boot_only(lab):
 
 
 def test_a_machine_that_is_off_is_not_awaited(lab):
-    start(lab, "debian12")
+    start(lab, "debian13")
     lab.ok("proxmox_vm", **PROD, name="prod-agent1", state="stopped")
     result = lab.fails(
         "proxmox_host_keys", "prod-agent1 (4000): it is not running", cluster="prod", names=["prod-agent1"], timeout=60
@@ -106,8 +106,8 @@ def test_facts_with_the_least_privileges(lab):
         assert "images" in node["storages"]["local-lvm"]["content"] and not node["storages"]["local-lvm"]["shared"]
         assert "import" in node["storages"]["local"]["content"]
     images = {(volume["node"], volume["volid"]) for volume in facts["volumes"]}
-    assert ("pve2", "local:import/debian12.qcow2") in images
-    volume = next(volume for volume in facts["volumes"] if volume["volid"].endswith("debian12.qcow2"))
+    assert ("pve2", "local:import/debian13.qcow2") in images
+    volume = next(volume for volume in facts["volumes"] if volume["volid"].endswith("debian13.qcow2"))
     assert volume["size"] > 0 and volume["content"] == "import"
     assert facts["used_vmids"] == []
 

@@ -306,7 +306,7 @@ def test_absent_deletes_all_versions_and_nothing_else(lab: Lab, mirror: Mirror) 
         assert lab.ok("proxmox_image", check=True, **gone)["changed"]
     result = lab.ok("proxmox_image", **gone)
     assert sorted(result["deleted"]) == ["pve1", "pve2"] and len(result["deleted"]["pve1"]) == 2
-    assert stored(lab) == [] and "local:import/debian12.qcow2" in lab.sim.cluster.storages["local"].on("pve1")
+    assert stored(lab) == [] and "local:import/debian13.qcow2" in lab.sim.cluster.storages["local"].on("pve1")
     with lab.only_reads():
         assert not lab.ok("proxmox_image", **gone)["changed"]
 

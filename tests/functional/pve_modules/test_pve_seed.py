@@ -63,7 +63,7 @@ def booted(client: Client) -> int:
     return make(client)
 
 
-def make(client: Client, vmid: int = 4001, name: str = "prod-agent1", image: str = "debian12") -> int:
+def make(client: Client, vmid: int = 4001, name: str = "prod-agent1", image: str = "debian13") -> int:
     options = {
         "vmid": vmid,
         "name": name,
@@ -140,7 +140,7 @@ def test_kept_until_the_first_boot_with_this_seed_is_over(lab: Lab, booted: int)
 
 def test_kept_while_the_agent_is_silent_unless_the_caller_knows(lab: Lab, client: Client) -> None:
     ensure(client)
-    vmid = make(client, image="debian12-noagent")
+    vmid = make(client, image="debian13-noagent")
     result = lab.ok("proxmox_seed", cluster="prod")
     assert result["kept"] == ["prod-agent1"] and "agent" in result["seeds"]["prod-agent1"]["why"]
     assert lab.ok("proxmox_seed", cluster="prod", booted=True)["changed"]
@@ -188,8 +188,8 @@ def test_each_storage_that_is_no_good_is_named_with_its_reason(lab: Lab, client:
 
 
 def test_made_booted_retired_and_again_unchanged(lab: Lab) -> None:
-    options = machine(image="local:import/debian12.qcow2")
-    options["cloud_init"] = {**options["cloud_init"], "user_data": presets.get("debian12").user_data}
+    options = machine(image="local:import/debian13.qcow2")
+    options["cloud_init"] = {**options["cloud_init"], "user_data": presets.get("debian13").user_data}
     lab.ok("proxmox_vm", cluster="prod", **options)
     with lab.only_reads():
         assert not lab.ok("proxmox_vm", cluster="prod", **options)["changed"]

@@ -32,7 +32,7 @@ def make_source(lab, vmid=3000, node="pve1", storage="local-lvm", template=True,
         "vmid": vmid,
         "name": name,
         "pool": "prod",
-        "scsi0": f"{storage}:0,import-from=local:import/debian12.qcow2",
+        "scsi0": f"{storage}:0,import-from=local:import/debian13.qcow2",
         "ide2": f"{storage}:cloudinit",
         "net0": "virtio=BC:24:11:00:30:00,bridge=vmbr0,firewall=1",
         "memory": 512,
@@ -126,7 +126,7 @@ def test_a_vm_that_is_no_template(lab):
 
 def test_a_snapshot_is_cloned(lab):
     make_source(
-        lab, template=False, storage="shared", scsi0="shared:0,import-from=local:import/debian12.qcow2,format=qcow2"
+        lab, template=False, storage="shared", scsi0="shared:0,import-from=local:import/debian13.qcow2,format=qcow2"
     )
     admin = client(lab, **ADMIN)
     path = "/nodes/pve1/qemu/3000"
@@ -138,7 +138,7 @@ def test_a_snapshot_is_cloned(lab):
 
 
 def test_another_node(lab):
-    make_source(lab, storage="shared", scsi0="shared:0,import-from=local:import/debian12.qcow2,format=qcow2")
+    make_source(lab, storage="shared", scsi0="shared:0,import-from=local:import/debian13.qcow2,format=qcow2")
     result = lab.ok("proxmox_vm", **PROD, **wish(node="pve2", storage="shared"))
     assert result["vm"]["node"] == "pve2" and lab.vm(4000).node == "pve2"
     with lab.only_reads():
@@ -171,7 +171,7 @@ def test_check_mode_knows_that_local_disks_stay(lab):
 
 def test_what_does_not_fit_the_source_is_said_before_it_is_cloned(lab):
     """Its boot disk is not where the short option `disk` looks for it."""
-    make_source(lab, scsi0=None, virtio0="local-lvm:0,import-from=local:import/debian12.qcow2")
+    make_source(lab, scsi0=None, virtio0="local-lvm:0,import-from=local:import/debian13.qcow2")
     for check in (True, False):
         with lab.only_reads():
             lab.fails("proxmox_vm", "no disk scsi0", "disks", check=check, **PROD, **wish(disk=20))
@@ -299,7 +299,7 @@ def test_a_clone_that_is_still_being_made_is_awaited(lab):
 @pytest.mark.parametrize("after", [True, False])
 @pytest.mark.parametrize("node", ["pve1", "pve2"])
 def test_a_lost_answer(lab, after, node):
-    make_source(lab, storage="shared", scsi0="shared:0,import-from=local:import/debian12.qcow2,format=qcow2")
+    make_source(lab, storage="shared", scsi0="shared:0,import-from=local:import/debian13.qcow2,format=qcow2")
     lab.sim.faults({"method": "POST", "path_regex": "/clone$", "status": 596, "times": 1, "after": after})
     result = lab.ok("proxmox_vm", **PROD, **wish(node=node, storage="shared"))
     assert result["vm"]["vmid"] == 4000 and result["vm"]["node"] == node and sorted(lab.sim.cluster.vms) == [3000, 4000]

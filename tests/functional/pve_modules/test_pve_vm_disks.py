@@ -100,7 +100,7 @@ def test_a_disk_is_added_grown_and_changed(lab):
 
 def test_a_disk_made_from_an_image_on_an_existing_vm(lab):
     lab.ok("proxmox_vm", **PROD, **EMPTY)
-    wish = {"virtio0": {"image": "local:import/debian12.qcow2", "size": 5}}
+    wish = {"virtio0": {"image": "local:import/debian13.qcow2", "size": 5}}
     lab.ok("proxmox_vm", **PROD, **EMPTY, disks=wish)
     assert lab.ok("proxmox_vm_info", cluster="prod", config=True)["vms"][0]["config"]["disks"]["virtio0"]["size"] == 5
     with lab.only_reads():
@@ -198,7 +198,7 @@ def test_a_new_cd_leaves_the_boot_order_that_was_said(iso):
 def test_the_short_form_never_adds_a_disk_to_a_vm_that_exists(lab):
     lab.ok("proxmox_vm", **PROD, **EMPTY, disks={"virtio0": {"size": 1}})
     with lab.only_reads():
-        lab.fails("proxmox_vm", "no disk scsi0", **PROD, **EMPTY, disk=1, image="local:import/debian12.qcow2")
+        lab.fails("proxmox_vm", "no disk scsi0", **PROD, **EMPTY, disk=1, image="local:import/debian13.qcow2")
 
 
 def test_wishes_that_make_no_sense(lab):

@@ -53,7 +53,7 @@ def test_what_the_guest_says(lab):
 
 def test_guests_without_an_agent(lab):
     vms = fleet(2)
-    vms[0]["image"] = "local:import/debian12-noagent.qcow2"
+    vms[0]["image"] = "local:import/debian13-noagent.qcow2"
     vms[1]["agent"] = False
     lab.ok("proxmox_vms", **PROD, vms=vms)
     found = info(lab, agent=True)

@@ -12,7 +12,9 @@ from pathlib import Path
 from typing import Any
 
 from .admin import AdminServer
+from .images import ImageServer
 from .null_machines import NullMachines
+from .scenarios import ROOT_PASSWORD, SLIPWAY_SECRET
 from .server import Simulator
 
 
@@ -22,7 +24,12 @@ def address(text: str) -> tuple[str, int]:
 
 
 def parse(argv: list[str]) -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="python -m tests.lab.pve", description="A simulated Proxmox VE cluster.")
+    parser = argparse.ArgumentParser(
+        prog="python -m tests.lab.pve",
+        description="A simulated Proxmox VE cluster.",
+        epilog=f"Every built-in scenario accepts the user root@pam with the password {ROOT_PASSWORD}. The scenario lab"
+        f" also has the API token slipway@pve!ci with the secret {SLIPWAY_SECRET}.",
+    )
     parser.add_argument(
         "--pve", choices=("8.4", "9.1", "9.2"), default="9.2", help="version to behave like (default 9.2)"
     )
@@ -41,7 +48,10 @@ def parse(argv: list[str]) -> argparse.Namespace:
     parser.add_argument(
         "--instance", default=os.environ.get("SLIPWAY_LAB", "lab"), help="lab instance the machines belong to"
     )
-    parser.add_argument("--admin", type=Path, metavar="UNIX_SOCKET", help="side door")
+    parser.add_argument("--admin", type=Path, metavar="UNIX_SOCKET", help="socket for inspection and fault injection")
+    parser.add_argument(
+        "--images", type=address, metavar="ADDR:PORT", help="also serve the debian13 preset here, as a mirror does"
+    )
     parser.add_argument(
         "--speed", type=float, default=0.1, help="scale of simulated work: 0 at once, 1 like a real node"
     )
@@ -82,16 +92,23 @@ def main(argv: list[str]) -> int:
         realistic=options.realistic,
         stats_interval=options.stats_interval,
     )
-    door = None
+    door = images = None
     try:
+        # First, so that the images are available as soon as the API is.
+        images = ImageServer(options.images).start() if options.images else None
         sim.start()
         door = AdminServer(options.admin, sim).start() if options.admin else None
         places = ", ".join(f"https://{host}:{port}" for host, port in options.listen or [(sim.host, sim.port)])
         print(f"Proxmox VE {options.pve} (simulated) at {places}, CA {sim.ca_path}", flush=True)
+        root = sim.cluster.users.users.get("root@pam")
+        if root and root.password == ROOT_PASSWORD:
+            print(f"Log in as root@pam with the password {ROOT_PASSWORD}", flush=True)
         stop.wait()
     finally:
         if door:
             door.close()
+        if images:
+            images.close()
         sim.close()
     return 0
 

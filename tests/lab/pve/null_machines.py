@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Machines that exist only as state: the simulator's default.
 
-A VM whose disk comes from an image "boots": it has a guest agent (unless the image's name ends in `-noagent`),
-takes its addresses from the cloud-init data, has SSH host keys, and obeys ACPI. A VM with an empty disk just sits
-there, as a real one would.
+A VM whose disk comes from an image "boots": it has a guest agent (if the image's name ends in `-noagent`, only when
+its cloud-init data installs one), takes its addresses from the cloud-init data, has SSH host keys, and obeys ACPI.
+A VM with an empty disk does not boot.
 """
 
 from __future__ import annotations
@@ -135,7 +135,7 @@ class NullMachines:
             if machine is None or not machine.on or machine.frozen or machine.paused or not machine.spec.agent_enabled:
                 raise AgentSilent
             image = machine.spec.image
-            if image is None or image.endswith("-noagent"):
+            if image is None or (image.endswith("-noagent") and not _installs_agent(machine.spec)):
                 raise AgentSilent
             if command.startswith("guest-file-") and image.endswith("-nofileread"):
                 raise AgentRefused(f"Command {command} has been disabled")
@@ -271,6 +271,16 @@ def _host_keys(spec: MachineSpec) -> dict[str, bytes]:
     name = spec.name.split(".")[0]
     line = f"ssh-ed25519 {base64.b64encode(blob).decode()} root@{name}\n".encode()
     return {"/etc/ssh/ssh_host_ed25519_key.pub": line, "/etc/hostname": f"{name}\n".encode()}
+
+
+def _installs_agent(spec: MachineSpec) -> bool:
+    """Return whether the VM's cloud-init data installs the guest agent's package."""
+    files = spec.seed or spec.cloud_init
+    for name in ("user-data", "vendor-data"):
+        text = files.get(name, "")
+        if text.startswith("#cloud-config") and "qemu-guest-agent" in (yaml.safe_load(text) or {}).get("packages", []):
+            return True
+    return False
 
 
 def _boot_finished(spec: MachineSpec) -> dict[str, bytes]:

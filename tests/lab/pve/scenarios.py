@@ -11,12 +11,11 @@ from typing import Any
 from .auth import Token, User
 from .state import GIB, Cluster, Node, Storage, Vm, Volume
 
+ROOT_PASSWORD = "labroot123"
 SLIPWAY_SECRET = "5e1f0000-0000-4000-8000-00000000ab1e"
 ADMIN_SECRET = "5e1f0000-0000-4000-8000-00000000ad01"
 RECORDED_HOSTS = {"pve1": "10.77.0.11", "pve2": "10.77.0.12", "pve8": "10.77.0.21", "pve9": "10.77.0.31"}
-LAB_IMAGES = ("debian12", "debian12-noagent", "debian12-nofileread")
-# slipway_images of a lab: its machines are Debian 12, whatever the examples ask for.
-IMAGES = {"debian13": {"volume": "local:import/debian12.qcow2"}}
+LAB_IMAGES = ("debian13", "debian13-noagent", "debian13-nofileread")
 VM_PRIVILEGES = [
     "VM.Allocate",
     "VM.Audit",
@@ -117,7 +116,7 @@ def lab(pve: str) -> Cluster:
         "SlipwayNodeStatus": frozenset({"Sys.Audit"}),
     }
     users.users = {
-        "root@pam": User("root@pam", "labroot123"),
+        "root@pam": User("root@pam", ROOT_PASSWORD),
         "slipway@pve": User("slipway@pve", tokens={"ci": Token(SLIPWAY_SECRET, True)}),
         "admin@pve": User("admin@pve", tokens={"full": Token(ADMIN_SECRET, False)}),
     }
@@ -135,11 +134,13 @@ def lab(pve: str) -> Cluster:
 
 
 def fresh(pve: str) -> Cluster:
-    """The lab's nodes as their installer left them: nobody but administrators, no pool, stock storages."""
+    """The lab's nodes as their installer left them: only administrators, no pool, and empty default storages."""
     cluster = lab(pve)
     cluster.pools.clear()
     del cluster.storages["shared"]
     cluster.storages["local"].content = ("iso", "vztmpl", "backup")
+    for node in cluster.nodes:
+        cluster.storages["local"].on(node).clear()
     users = cluster.users
     del users.users["slipway@pve"]
     for role in [name for name in users.roles if name.startswith("Slipway")]:
@@ -181,7 +182,7 @@ def recordings(pve: str, nodes: Mapping[str, str], name: str | None, others: tup
     cluster.known_hosts = set(others)
     pool(cluster, "lab")
     users = cluster.users
-    users.users = {"root@pam": User("root@pam", "labroot123")}
+    users.users = {"root@pam": User("root@pam", ROOT_PASSWORD)}
     for user in ("ci", "low", "audit", "ops"):
         users.users[f"{user}@pve"] = User(f"{user}@pve", "secret12345")
     users.users["ci@pve"].tokens = {

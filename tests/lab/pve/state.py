@@ -34,7 +34,7 @@ STATISTICS_LIFETIME = 300.0  # pmxcfs forgets what pvestatd told longer ago (rrd
 
 @dataclass
 class Volume:
-    """One volume of a storage. `base` names the image it descends from (`debian12`): what the machines start from."""
+    """One volume of a storage. `base` names the image it descends from (`debian13`): what the machines start from."""
 
     volid: str
     content: str

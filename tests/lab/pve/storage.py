@@ -13,6 +13,7 @@ from typing import Any
 
 from .errors import ApiError, die, param_error, perm_error, wrap
 from .formats import parse_size, split_list
+from .images import base_of
 from .routing import Request, api
 from .state import Cluster, Storage, Volume
 from .tasks import Task
@@ -447,7 +448,7 @@ def upload(request: Request) -> Any:
             _listed_format(content, name),
             virtual_size(fmt, part.head) or size,
             None,
-            base=_base_name(content, name),
+            base=base_of(part.head) or _base_name(content, name),
             used=size,
             file_size=size,
             data=part.data if size <= KEEP_BYTES else None,
@@ -458,7 +459,7 @@ def upload(request: Request) -> Any:
 
 
 def _base_name(content: str, name: str) -> str | None:
-    """What a machine of this image boots: slipway-debian12-0123abcd.qcow2 is a debian12."""
+    """What a machine of this image boots: slipway-debian13-0123abcd.qcow2 is a debian13."""
     if content not in ("import", "iso") or name.endswith(".iso"):
         return None
     match = re.fullmatch(r"slipway-(.+)-[0-9a-f]{8}", name.rsplit(".", 1)[0])
@@ -519,7 +520,7 @@ def download(request: Request) -> Any:
             _listed_format(content, name),
             virtual_size(fmt, data[:64]) or len(data),
             None,
-            base=_base_name(content, name),
+            base=base_of(data) or _base_name(content, name),
             used=len(data),
             file_size=len(data),
             data=data if len(data) <= KEEP_BYTES else None,

@@ -40,9 +40,9 @@ PLAUSIBLE: dict[str, list[str]] = {
     "sid": ["vm:100"],
     "target": ["pve2"],
     "newid": ["103"],
-    "volume": ["local:import/debian12.qcow2", "iso/x.iso"],
+    "volume": ["local:import/debian13.qcow2", "iso/x.iso"],
     "cidr": ["192.0.2.0/24", "alias1"],
-    "scsi[n]": ["local-lvm:1", "local-lvm:0,import-from=local:import/debian12.qcow2", "none,media=cdrom"],
+    "scsi[n]": ["local-lvm:1", "local-lvm:0,import-from=local:import/debian13.qcow2", "none,media=cdrom"],
     "net[n]": ["virtio,bridge=vmbr0"],
     "delete": ["scsi0", "tags", "net0"],
 }

@@ -24,7 +24,7 @@ from tests.lab.pve.server import Simulator
 from tests.lab.pve.state import Vm
 from tests.unit.lab_pve.conftest import Lab
 
-IMPORT = "local-lvm:0,import-from=local:import/debian12.qcow2"
+IMPORT = "local-lvm:0,import-from=local:import/debian13.qcow2"
 
 
 def machine(vmid: int, **more: Any) -> dict[str, Any]:
@@ -281,7 +281,7 @@ def test_tags_on_create_by_version(pve: str, stored: str) -> None:
 
 
 def test_agent_absent_or_reluctant(lab: Lab) -> None:
-    for vmid, image in ((100, "debian12-noagent"), (101, "debian12-nofileread")):
+    for vmid, image in ((100, "debian13-noagent"), (101, "debian13-nofileread")):
         source = f"local-lvm:0,import-from=local:import/{image}.qcow2"
         lab.create(**machine(vmid, scsi0=source, start=1))
     with pytest.raises(ResourceException) as error:
@@ -314,7 +314,7 @@ def test_upload_of_a_seed_image_reaches_the_machine(lab: Lab) -> None:
     lab.create(**machine(100, ide2="local:iso/seed.iso,media=cdrom", start=1))
     assert specs[0].seed == {"user-data": "#cloud-config\n", "meta-data": "instance-id: seed\n"}
     assert specs[0].cloud_init == {}
-    assert specs[0].image == "debian12"
+    assert specs[0].image == "debian13"
 
 
 def seed_image(files: dict[str, str]) -> bytes:

@@ -20,7 +20,7 @@ USER_DATA = re.compile(r"#cloud-config|#!|#include|## template: jinja|#part-hand
 
 def image_errors(spec: Spec) -> Iterator[Problem]:
     for name, image in spec["images"].items():
-        yield from _source(f"slipway_images.{name}", image)
+        yield from _source(name, image)
         path, text = f"slipway_images.{name}.user_data", image["user_data"] or ""
         if text and not USER_DATA.match(text):
             yield problem(path, "cloud-init would not know what this is", "begin with the line #cloud-config")
@@ -37,7 +37,8 @@ def image_errors(spec: Spec) -> Iterator[Problem]:
             yield problem(f"{path}.image", f"image {image} is not in slipway_images", f"did you mean {guess}?")
 
 
-def _source(path: str, image: Mapping) -> Iterator[Problem]:
+def _source(name: str, image: Mapping) -> Iterator[Problem]:
+    path = f"slipway_images.{name}"
     given = [key for key in SOURCES if image[key]]
     if len(given) > 1:
         yield problem(f"{path}.{given[1]}", f"{' and '.join(given)} are all sources of the image", "keep one of them")
@@ -60,7 +61,9 @@ def _source(path: str, image: Mapping) -> Iterator[Problem]:
             yield problem(f"{path}.url", exc.words, exc.way_out or "")
     elif image["format"]:
         yield problem(f"{path}.format", "only a download by url needs it", "remove it")
-    if image["mirror"] and not image["preset"]:
+    # An image without a source falls back to the preset of the same name.
+    is_preset = image["preset"] or (not given and name in presets.PRESETS)
+    if image["mirror"] and not is_preset:
         yield problem(f"{path}.mirror", "only a preset has files to mirror", "remove it, or set preset")
     if image["storage"] and (image["volume"] or image["template"] or image["bake"]):
         yield problem(f"{path}.storage", f"the {given[0]} names its storage already", "remove it")
