@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Run `make help` for what there is.
+# Run `make help` to list the targets.
 SHELL := bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down check generate test test-long bench lab-shell build docs rke2-keys release clean
+.PHONY: help demo demo-down check generate test test-e2e coverage test-long bench lab-shell build docs rke2-keys release clean
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -13,32 +13,38 @@ demo: ## Start the lab, build a cluster in it, prove it, add, join and delete an
 demo-down: ## Remove every trace of the demo (not the caches)
 	@tests/lab/demo --down
 
-check: ## The inner loop: lint, the tests of code that only computes, and those nearest to what has changed
+check: ## Quick check: lint the changed files, run the pure tests and those closest to the change
 	@tests/tools/stages check
 
-generate: ## Write again all that is made from something else: docs/spec.md, argument specs, role READMEs, tables of options
-	@tests/tools/venv >/dev/null && for each in tests/unit/spec_docs/generate.py \
-	  tests/unit/awx/awx_docs.py tests/tools/role_readme.py; do .venv/bin/python $$each || exit; done
+generate: ## Regenerate docs/spec.md, argument specs, role READMEs and option tables
+	@tests/tools/venv >/dev/null && for script in tests/unit/spec_docs/generate.py \
+	  tests/unit/awx/awx_docs.py tests/tools/role_readme.py; do .venv/bin/python $$script || exit; done
 
-test: ## Everything that checks the project; STAGE=name runs one stage
-	@tests/tools/stages $(or $(STAGE),all)
+test: ## Lint, sanity, unit and functional tests; needs no root; STAGE=name runs one stage
+	@tests/tools/stages $(or $(STAGE),test)
 
-test-long: ## The long matrices: all cores, the whole fault matrix, the benches
-	@tests/tools/stages long
+test-e2e: ## End-to-end tests on lab machines; needs root on Debian; STAGE=name runs one stage
+	@tests/tools/stages $(or $(STAGE),e2e)
 
-bench: ## Side by side with community.proxmox on the same simulator: a table of ratios; QUICK=1 is shorter
+coverage: ## Print and check the combined coverage of the last `make test` and `make test-e2e`
+	@tests/tools/stages coverage
+
+test-long: ## Long tests: more ansible-core releases, the full fault matrix, benchmarks; needs root and hours
+	@tests/tools/stages $(or $(STAGE),long)
+
+bench: ## Compare speed with community.proxmox on the simulator; QUICK=1 is shorter
 	@tests/bench/run $(if $(QUICK),--quick)
 
-lab-shell: ## A shell inside the lab's network
+lab-shell: ## Open a shell in the lab's network
 	@tests/lab/lab exec bash
 
-build: ## The collection's tarball in build/, as Galaxy accepts it
+build: ## Build the collection's tarball in build/
 	@tests/tools/venv >/dev/null && tests/tools/package
 
-docs: ## The documentation as a site in build/site
+docs: ## Build the documentation site in build/site
 	@tests/tools/venv >/dev/null && .venv/bin/python tests/tools/docsite/build.py
 
-rke2-keys: ## Renew the tables of what RKE2 and Kubernetes take from their sources; RKE2=, K3S= a URL or a clone with tags
+rke2-keys: ## Update the tables of RKE2, k3s and Kubernetes options; RKE2= and K3S= take a URL or a clone with tags
 	@tests/tools/venv >/dev/null && .venv/bin/python tests/tools/rke2_keys.py $(RKE2) $(K3S) \
 	  && .venv/bin/python tests/tools/feature_gates.py
 

@@ -23,8 +23,11 @@ import urllib.parse
 import urllib.request
 from collections.abc import Callable, Sequence
 from pathlib import Path
+from unittest import mock
 
 CACHE = Path(os.environ.get("SLIPWAY_CACHE") or Path.home() / ".cache" / "slipway").absolute()
+# tests/conftest.py disables proxies for the tests, and keeps the user's value of no_proxy in this variable.
+NO_PROXY_BACKUP = "SLIPWAY_NO_PROXY"
 INSTALLERS = (
     "uv==0.13.15",
     "py-rattler==0.30.0; python_version >= '3.10'",
@@ -50,6 +53,7 @@ def cached_directory(name: str, inputs: Sequence[str], description: str, build: 
     """Return the cache directory for `name` and `inputs`, after calling `build(directory)` if it is not complete yet.
 
     Concurrent callers wait for one another, and an interrupted build starts over. Progress goes to stderr.
+    Processes that `build` starts may use the network, even during a test.
     """
     key = hashlib.sha256("\n".join(inputs).encode()).hexdigest()[:12]
     directory = CACHE / f"{name}-{key}"
@@ -63,10 +67,19 @@ def cached_directory(name: str, inputs: Sequence[str], description: str, build: 
             print(f"Installing {description} ...", file=sys.stderr, flush=True)
             started = time.monotonic()
             shutil.rmtree(directory, ignore_errors=True)
-            build(directory)
+            with mock.patch.dict(os.environ, download_environment()):
+                build(directory)
             complete.touch()
             print(f"Installed {description} in {time.monotonic() - started:.0f} s", file=sys.stderr, flush=True)
     return directory
+
+
+def download_environment() -> dict[str, str]:
+    """Return the environment for a process that installs packages, which tests/tools/network_guard.py lets through."""
+    environment = {**os.environ, "SLIPWAY_ALLOW_DOWNLOADS": "1"}
+    if NO_PROXY_BACKUP in environment:
+        environment["no_proxy"] = environment["NO_PROXY"] = environment[NO_PROXY_BACKUP]
+    return environment
 
 
 def pip_command() -> list[str]:
@@ -114,7 +127,7 @@ def install(prefix: Path, specs: Sequence[str]) -> None:
 
     The prefix cannot be moved afterwards. Raises CalledProcessError if solving or downloading fails.
     """
-    environment = {**os.environ, "PYTHONPATH": str(installers())}
+    environment = {**download_environment(), "PYTHONPATH": str(installers())}
     if "PIP_CERT" in environment:
         environment.setdefault("SSL_CERT_FILE", environment["PIP_CERT"])
     channel = os.environ.get("SLIPWAY_CONDA_CHANNEL", "conda-forge")

@@ -13,7 +13,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from tests.tools import conda
+from tests.tools import conda, measure
 
 TOP = Path(__file__).resolve().parents[2]
 NEWEST_PYTHON = "3.14"
@@ -78,8 +78,9 @@ def create(name: str, python_version: str, requirements: list[str]) -> Path:
         site_packages = venv / "lib" / f"python{python_version}" / "site-packages"
         packages = [site_packages / package for package in ("ansible", "jinja2", "yaml")]
         subprocess.run([python, "-m", "compileall", "-qq", "-j0", *packages], check=True)
+        (site_packages / measure.HOOK_FILE).write_text(measure.ENVIRONMENT_HOOK)
 
-    inputs = [str(python), *requirements, *without_dependencies]
+    inputs = [str(python), measure.ENVIRONMENT_HOOK, *requirements, *without_dependencies]
     return conda.cached_directory(name, inputs, f"{requirements[0]} and the test tools from PyPI", build)
 
 
@@ -107,3 +108,9 @@ def core_environment(release: str) -> Path:
         raise SystemExit(f"ansible-core {release} is not supported.\nHint: use one of {', '.join(OLDEST_PYTHON)}.")
     others = [line for line in read_requirements("requirements.txt") if not line.startswith("ansible-core=")]
     return create(f"core-{release}", OLDEST_PYTHON[release], [f"ansible-core=={release}.*", *others])
+
+
+def programs() -> Path:
+    """Return the directory of the executables that `make test` needs and that not every Linux system has."""
+    prefix = conda.cached_prefix("programs", ["shellcheck=0.11", "openssh", "openssl"])
+    return prefix / "bin"

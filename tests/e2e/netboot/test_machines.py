@@ -38,13 +38,11 @@ def lab() -> Iterator[BootLab]:
         found.down()
 
 
-@pytest.mark.unless_late(60)
 def test_a_second_run_changes_nothing(lab: BootLab) -> None:
     recap = lab.set_up().rpartition("PLAY RECAP")[2]
     assert not re.search(r"\b(changed|failed)=[1-9]", recap) and "changed=0" in recap, recap
 
 
-@pytest.mark.unless_late(50)
 def test_bios_from_power_on_to_verified_ssh(lab: BootLab) -> None:
     machine = lab.machine("metal1", "02:00:00:00:00:51")
     other = machine.folder / "other.raw"

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import json
 import os
-import shutil
 import stat
 import subprocess
 
@@ -94,7 +93,6 @@ def test_yaml(host):
     assert facts["pools"] == ["prod"]
 
 
-@pytest.mark.skipif(not shutil.which("sh"), reason="needs a shell")
 def test_the_file_is_for_a_shell(host):
     host.ok("proxmox_access", **host.access())
     command = f"set -a; . {host.file}; set +a; env"

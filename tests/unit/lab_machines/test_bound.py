@@ -26,7 +26,7 @@ def runs(command: str) -> bool:
     return subprocess.run(["pgrep", "--full", "--exact", command], stdout=subprocess.DEVNULL).returncode == 0
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="process namespaces are made by root")
+@pytest.mark.host
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT, signal.SIGKILL])
 def test_what_was_started_ends_with_its_caller(number: signal.Signals) -> None:
     seconds = f"{os.getpid()}.{number}"

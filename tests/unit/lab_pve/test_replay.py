@@ -58,10 +58,12 @@ def test_every_release_has_recordings_of_its_own() -> None:
     assert {replay.part_of(path)[0] for path in FIXTURES} == {"8.4", "9.1", "9.2"}
 
 
-@pytest.mark.skipif(not RECORDED, reason="SLIPWAY_PVE_RECORDINGS names no folder of recordings of real servers")
-@pytest.mark.parametrize("path", sorted(Path(RECORDED or "/nonexistent").glob("*.jsonl")), ids=lambda path: path.stem)
-def test_differences_to_real_servers_are_known(path: Path) -> None:
-    counts = replay.play(path, replay.part_of(path)[0], None, 0)
-    unknown = [text for text in counts.differences if not any(re.search(item["request"], text) for item in KNOWN)]
-    assert unknown == []
-    assert counts.agree >= 0.95 * counts.total
+# Full recordings of real servers are not part of the repository. SLIPWAY_PVE_RECORDINGS names their directory.
+if RECORDED:
+
+    @pytest.mark.parametrize("path", sorted(Path(RECORDED).glob("*.jsonl")), ids=lambda path: path.stem)
+    def test_differences_to_real_servers_are_known(path: Path) -> None:
+        counts = replay.play(path, replay.part_of(path)[0], None, 0)
+        unknown = [text for text in counts.differences if not any(re.search(item["request"], text) for item in KNOWN)]
+        assert unknown == []
+        assert counts.agree >= 0.95 * counts.total

@@ -144,10 +144,7 @@ done
 """
 
 
-needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="needs root to make network namespaces")
-
-
-@needs_root
+@pytest.mark.host
 def test_real_answers_are_told_apart():
     done = in_network(SCRIPT, PYTHONPATH=str(COLLECTIONS))
     assert done.returncode == 0, done.stderr
@@ -160,7 +157,7 @@ def test_real_answers_are_told_apart():
     ]
 
 
-@needs_root
+@pytest.mark.host
 def test_ipv6_is_asked_too():
     done = in_network(SCRIPT6, PYTHONPATH=str(COLLECTIONS))
     assert done.returncode == 0, done.stdout + done.stderr
@@ -173,7 +170,7 @@ def test_ipv6_is_asked_too():
     assert [each["routers"] for each in found] == [[address]] * 3, "the peer is no stranger"
 
 
-@needs_root
+@pytest.mark.host
 @pytest.mark.parametrize("leaving", [[], ["192.0.2.12"]])
 def test_one_that_leaves_may_still_hold_the_address(tmp_path, leaving):
     """A machine that is silent over SSH could never be deleted, as the other load balancer took it for a stranger."""

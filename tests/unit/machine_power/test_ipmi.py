@@ -10,6 +10,8 @@ import time
 
 import pytest
 
+pytestmark = pytest.mark.host
+
 PASSWORD = "hush-5e1f"
 # The simulator hands power and boot device to this: a file for each value, and a log of what was set.
 CHASSIS = """\

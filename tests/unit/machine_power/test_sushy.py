@@ -17,6 +17,7 @@ from pathlib import Path
 import pytest
 
 from tests.lab.pve.tls import make_certificates
+from tests.tools import conda
 
 PIN = "sushy-tools==2.2.0"
 CACHE = Path(os.environ.get("SLIPWAY_CACHE", Path.home() / ".cache/slipway"))
@@ -29,7 +30,7 @@ def emulator():
     program = folder / "bin/sushy-emulator"
     if not program.exists():
         subprocess.run([sys.executable, "-m", "venv", "--clear", folder], check=True)
-        subprocess.run([folder / "bin/pip", "install", "--quiet", PIN], check=True)
+        subprocess.run([folder / "bin/pip", "install", "--quiet", PIN], env=conda.download_environment(), check=True)
     return program
 
 

@@ -156,7 +156,7 @@ WakeOnLan({}, "02:00:00:00:00:05", None, 22).start()
 """
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="needs root to make network namespaces")
+@pytest.mark.host
 def test_broadcasts_reach_the_network_that_was_named():
     done = subprocess.run(
         ["unshare", "--net", "--mount", "sh", "-c", SCRIPT, "sh", sys.executable],

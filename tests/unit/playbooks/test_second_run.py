@@ -12,6 +12,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+pytestmark = pytest.mark.host
+
 TOP = Path(__file__).resolve().parents[3]
 KUBECTL = TOP / "tests/unit/k8s_membership/fake_kubectl.py"
 VERSION = "v1.35.7+rke2r1"

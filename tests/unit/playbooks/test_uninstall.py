@@ -11,6 +11,8 @@ import pytest
 import yaml
 from ansible_collections.slipway.cluster.plugins.module_utils._common.distribution import RKE2
 
+pytestmark = pytest.mark.host
+
 TASKS = Path(__file__).resolve().parents[3] / "roles/rke2_common/tasks"
 VOLUME = "/var/lib/kubelet/pods/1/volumes/nfs/my data"
 # Older releases delete like this: https://github.com/rancher/rke2/issues/8296

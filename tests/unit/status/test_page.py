@@ -91,10 +91,10 @@ def test_all_text_is_readable_in_light_and_dark():
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not BROWSER, reason="needs the Debian package chromium")
 @pytest.mark.parametrize("width", [360, 1200])
 def test_in_a_browser(page, tmp_path, width):
     """Nothing sticks out at the width of a phone or of a desk; the picture is left in build/ to be looked at."""
+    assert BROWSER, "This test needs the Debian package chromium"
     frame = f'<iframe width="{width}" height="2400" style="border:0" srcdoc="{html.escape(page)}"></iframe>'
     script = """<script>addEventListener("load", () => {
       const page = document.querySelector("iframe").contentDocument, edge = page.documentElement.clientWidth + 1;

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import configparser
+import re
 import subprocess
 
 import pytest
@@ -24,4 +25,10 @@ def test_updates_and_who_reboots(start: str, command: str, when: str) -> None:
     assert [commands[key] for key in ("apply_updates", "reboot", "reboot_command")] == ["yes", "when-needed", command]
     assert files["timer"]["Timer"]["OnCalendar"] == when
     assert files["service"]["Unit"]["ConditionPathExists"] in files["service"]["Service"]["ExecStart"]
-    subprocess.run(["systemd-analyze", "calendar", when], check=True, capture_output=True)
+
+
+@pytest.mark.host
+@pytest.mark.parametrize("start", ["03:30", ""], ids=["window", "kured"])
+def test_systemd_accepts_the_schedule(start: str) -> None:
+    (schedule,) = re.findall(r"OnCalendar *= *(.+)", "".join(dnf_updates(start).values()))
+    subprocess.run(["systemd-analyze", "calendar", schedule], check=True, capture_output=True)
