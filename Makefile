@@ -7,8 +7,8 @@ SHELL := bash
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-demo: ## Start the lab, build a cluster in it, prove it, add, join and delete an agent; REAL=1 or =URL: with RKE2 itself
-	@setpriv --pdeathsig TERM tests/lab/demo $(if $(REAL),--releases $(filter-out 1,$(REAL)))
+demo: ## Follow the getting-started guide in the lab; needs root; PLAIN=1: no ansible.cfg; REAL=1 or REAL=URL: real RKE2
+	@setpriv --pdeathsig TERM tests/lab/demo $(if $(PLAIN),--no-ansible-cfg) $(if $(REAL),--releases $(filter-out 1,$(REAL)))
 
 demo-down: ## Remove every trace of the demo (not the caches)
 	@tests/lab/demo --down

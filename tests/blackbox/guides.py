@@ -18,6 +18,7 @@ from tests.blackbox import artifacts
 from tests.blackbox.pages import EXISTING_HOSTS, FIRST_CLUSTER, README, Block, Page
 from tests.blackbox.substitutions import ProxmoxAccess, Substitutions, substitute
 from tests.blackbox.user import Result, User
+from tests.tools import measure
 from tests.tools.links import REPOSITORY
 
 InstallSource = Literal["tarball", "clone", "requirements"]
@@ -46,6 +47,7 @@ class Guide:
                 f"pip installed ansible-core {installed} instead of {self.user.artifacts.core_version}.\n"
                 "Hint: if the new release needs a newer Python, raise NEWEST_PYTHON in tests/tools/environments.py."
             )
+        measure.instrument(self.user.home / "slipway")
         return results
 
     def install_collection(self, source: InstallSource = "tarball") -> list[Result]:

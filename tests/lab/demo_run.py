@@ -1,218 +1,233 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The demo: a cluster from nothing, proven, converged again, an agent added, joined and deleted. Leaves the lab up."""
+"""Follow docs/first_cluster.md in the lab as an unprivileged user, and check the result of each step.
+
+The demo installs the tarball, prepares a fresh Proxmox VE, builds examples/ha, and adds, joins and deletes a worker.
+It leaves the cluster running, and writes its measurements to build/demo/report.json.
+"""
 
 from __future__ import annotations
 
 import argparse
 import json
 import os
+import shutil
 import signal
 import subprocess
 import sys
 import time
-from pathlib import Path
+from typing import Any
 
 import jsonschema
+import yaml
 
-from tests.lab import kubernetes
-from tests.lab.cluster import TOP, Lab, LabError, Run, fresh_folder
+from tests.blackbox.guides import ProxmoxGuide
+from tests.blackbox.user import CommandError, Result
+from tests.lab import kubernetes, new_user
+from tests.lab.cluster import TOP, Lab, LabError, fresh_folder
+from tests.lab.machines.instance import Instance
 from tests.lab.machines.nspawn import STORE_TARGET
 
 VIP = "192.0.2.10"
+RECORD_VMID = 4000
+NEW_WORKER = "prod-agent3"
+MAX_TASKS_PER_HOST = 60
 SCHEMA = TOP / "tests/lab/demo_report.schema.json"
+NEXT_STEPS = """
+The cluster is still running. Try:
+  make lab-shell                        open a shell in the lab's network
+  tests/lab/lab status                  list the machines
+  tests/lab/lab ssh prod-lb1            log in to one of them
+  tests/lab/lab freeze prod-lb1         inject a fault; see also thaw, cut and plug
+  tests/lab/lab exec kubectl --kubeconfig {kubeconfig} get nodes
+  tests/lab/lab exec ansible-playbook -i examples/ha/inventory.yml -e @{variables} playbooks/status.yml
+  make demo-down                        remove everything except the caches
+"""
 
 
 class Demo:
-    """Steps that each print a line, keep the time and collect what did not hold."""
+    """The steps of the demo.
 
-    def __init__(self, lab: Lab, releases: list[str]) -> None:
+    Attributes:
+        report: The measurements so far; see demo_report.schema.json.
+        problems: The checks that failed.
+    """
+
+    def __init__(self, lab: Lab, lab_options: list[str], keep_ansible_cfg: bool) -> None:
         self.lab = lab
-        # Options of the lab's for RKE2 itself instead of the stand-in.
-        self.releases = releases
-        self.seconds: dict[str, float] = dict.fromkeys(
-            ("setup", "lab", "site_first", "site_second", "add_join_delete"), 0.0
-        )
+        self.lab_options = lab_options
+        self.keep_ansible_cfg = keep_ansible_cfg
+        self.started = float(os.environ.get("SLIPWAY_SETUP_BEGAN", time.time()))
+        self.seconds: dict[str, float] = {"setup": time.time() - self.started}
+        self.report: dict[str, Any] = {}
         self.problems: list[str] = []
 
-    def say(self, text: str) -> None:
+    def announce(self, text: str) -> None:
         print(f"\n==> {text}", flush=True)
 
-    def expect(self, holds: bool, otherwise: str) -> None:
-        if not holds:
-            self.problems.append(otherwise)
-            print(f"    NOT SO: {otherwise}", flush=True)
+    def expect(self, condition: bool, problem: str) -> None:
+        if not condition:
+            self.problems.append(problem)
+            print(f"    FAILED: {problem}", flush=True)
 
-    def play(self, playbook: str, *arguments: str, name: str = "", show: bool = True) -> Run:
-        log = self.lab.work / f"{name or Path(playbook).stem}.log"
-        shown = " ".join([Path(playbook).name, *arguments])
-        self.say(f"ansible-playbook {shown}")
-        run = self.lab.play(playbook, *arguments, log=log, show=show, ANSIBLE_DISPLAY_SKIPPED_HOSTS="false")
-        if run.code:
-            if not show:
-                print("\n".join(run.output.splitlines()[-60:]))
-            raise LabError(f"{shown} ended with {run.code}; all of its output is in {log.relative_to(TOP)}")
-        print(f"    {shown}: {run.seconds:.0f} s, {run.changed} changed", flush=True)
-        return run
+    def summarize(self, results: list[Result]) -> float:
+        """Print commands whose output went only to the log. Returns their total duration in seconds."""
+        for result in results:
+            duration = f"    ({result.seconds:.0f} s)" if result.seconds >= 1 else ""
+            print(f"$ {result.command}{duration}", flush=True)
+        return sum(result.seconds for result in results)
 
-    def set_up(self) -> None:
-        self.seconds["setup"] = time.time() - float(os.environ.get("SLIPWAY_SETUP_BEGAN", time.time()))
-        self.say("the lab: a network of its own, a package mirror, a simulated Proxmox VE with three nodes")
-        begun = time.monotonic()
-        self.lab.call("up", *self.releases)
-        self.lab.call("reset")
-        self.seconds["lab"] = time.monotonic() - begun
+    def start_lab(self) -> None:
+        self.announce("Start the lab: a private network, download servers, and three fresh Proxmox VE nodes")
+        started = time.monotonic()
+        self.lab.call("up", *self.lab_options, quiet=True)
+        self.lab.call("reset", "--scenario", "fresh")
+        self.seconds["lab"] = time.monotonic() - started
 
-    def build(self) -> dict:
-        run = self.play("site.yml", name="site-first")
-        self.seconds["site_first"] = run.seconds
-        machines = self.lab.machines()
-        names = [machine["name"] for machine in machines]
-        balancers = [machine["name"] for machine in machines if machine["role"] == "loadbalancer"]
-        self.say(f"proof: kubectl through the virtual address {VIP}")
-        print(self.lab.inside(str(self.lab.kubectl_path()), "--kubeconfig", str(self.lab.kubeconfig), "get", "nodes"))
-        nodes = self.lab.nodes()
-        self.expect(len(nodes) == 5, f"5 nodes were expected, there are {len(nodes)}")
+    def prepare_proxmox(self, guide: ProxmoxGuide) -> None:
+        self.announce("Install Ansible and the collection")
+        self.seconds["install"] = self.summarize(guide.install())
+        self.announce("Declare the cluster, and create an API token")
+        self.summarize(guide.declare(self.keep_ansible_cfg))
+        if self.lab_options:
+            self.use_release(guide)
+        self.seconds["setup_proxmox"] = self.summarize(guide.create_token())
+        # `lab up` picks up the new token, so that `lab exec` can use it.
+        shutil.copy(guide.user.home / "prod/prod.env", Instance(self.lab.name).token_file)
+        self.lab.call("up", *self.lab_options, quiet=True)
+        self.announce("Check the configuration")
+        self.seconds["plan"] = self.summarize(guide.preflight_and_plan())
+
+    def use_release(self, guide: ProxmoxGuide) -> None:
+        """Point the declared cluster at the release that `lab up --releases` has downloaded."""
+        name, lab_variables = "prod/group_vars/all.yml", self.lab.variables()
+        variables = yaml.safe_load(guide.user.read(name))
+        variables |= {key: lab_variables[key] for key in ("slipway_rke2", "slipway_mirror", "slipway_kured")}
+        guide.user.write(name, yaml.safe_dump(variables, sort_keys=False))
+
+    def build(self, guide: ProxmoxGuide) -> None:
+        self.announce("Build the cluster")
+        guide.user.echo = sys.stdout
+        self.seconds["site_first"] = guide.site()[0].seconds
+        guide.user.echo = None
+        self.seconds["first_cluster"] = time.time() - self.started
+        shutil.copy(guide.kubeconfig, self.lab.kubeconfig)
+
+        self.announce(f"Check the machines, etcd and the virtual IP {VIP}")
+        machines, nodes, voters = self.lab.machines(), self.lab.nodes(), self.lab.voters()
+        self.expect(len(machines) == 7, f"expected 7 machines, found {len(machines)}")
+        self.expect(len(nodes) == 5, f"expected 5 nodes, found {len(nodes)}")
         self.expect(all(node["ready"] for node in nodes), "not all nodes are Ready")
-        self.expect(len(machines) == 7, f"7 machines were expected, there are {len(machines)}")
-        voters = self.lab.voters()
-        self.expect(voters == 3, f"3 etcd voters were expected, there are {voters}")
-        holders = self.lab.vip_holders(balancers, VIP)
-        self.expect(len(holders) == 1, f"{VIP} is held by {holders or 'nobody'}")
-        status = int(
-            self.lab.inside("curl", "-sk", "-o", "/dev/null", "-w", "%{http_code}", f"https://{VIP}:6443/readyz")
-        )
-        self.expect(status in (200, 401, 403), f"https://{VIP}:6443/readyz answers {status}")
-        return {
-            "machines": machines,
-            "nodes": nodes,
-            "etcd_voters": voters,
-            "vip": {"address": VIP, "holder": holders[0] if len(holders) == 1 else None, "api_status": status},
-            "names": names,
-        }
+        self.expect(voters == 3, f"expected 3 etcd voters, found {voters}")
+        owners = self.lab.vip_holders([vm["name"] for vm in machines if vm["role"] == "loadbalancer"], VIP)
+        self.expect(len(owners) == 1, f"expected one owner of {VIP}, found {owners}")
+        url = f"https://{VIP}:6443/readyz"
+        status = int(self.lab.inside("curl", "-sk", "-o", "/dev/null", "-w", "%{http_code}", url))
+        self.expect(status in (200, 401, 403), f"{url} returned HTTP {status}")
+        print(f"    {len(machines)} machines, {len(nodes)} nodes, {voters} etcd voters; VIP on {', '.join(owners)}")
+        vip = {"address": VIP, "holder": owners[0] if len(owners) == 1 else None, "api_status": status}
+        self.report.update(machines=machines, nodes=nodes, etcd_voters=voters, vip=vip)
 
-    def ask_pods(self) -> None:
-        self.say("proof: pods answer, by the virtual address and a service, and by name")
-        if self.releases:
-            # There is no registry; RKE2 imports what lies in this folder.
+    def check_pods(self) -> None:
+        self.announce("Deploy a web server, and reach it through a Service and by its DNS name")
+        if self.lab_options:
+            # The lab has no registry. RKE2 imports the archives in this directory.
             copy = f"sudo cp {STORE_TARGET}/images/images.tar /var/lib/rancher/rke2/agent/images"
-            for node in self.lab.nodes():
+            for node in self.report["nodes"]:
                 self.lab.on(node["name"], copy)
         self.lab.kubectl_text("apply", "-f", str(kubernetes.WEB))
         self.lab.kubectl_text("rollout", "status", "deployment/web", "--timeout=300s", timeout=330)
-        for wait in (("wait", "--for=create"), ("rollout", "status")):
-            dns = "deployment/rke2-coredns-rke2-coredns"
-            self.lab.kubectl_text(*wait, "-n", "kube-system", dns, "--timeout=120s", timeout=150)
-        pods = [each["metadata"]["name"] for each in self.lab.kubectl("get", "pods", "-l", "app=web")["items"]]
-        service = self.lab.kubectl_text("get", "--raw", "/api/v1/namespaces/default/services/web/proxy/cgi-bin/name")
-        ask = ("wget", "-qO-", "http://web.default/cgi-bin/name")
-        name = self.lab.kubectl_text("exec", pods[0], "--", *ask)
-        print(f"    {VIP} -> service web -> {service.strip()}; {pods[0]} -> http://web.default -> {name.strip()}")
-        self.expect({service.strip(), name.strip()} <= set(pods), f"one of {pods} was expected to answer")
+        pods = [pod["metadata"]["name"] for pod in self.lab.kubectl("get", "pods", "-l", "app=web")["items"]]
+        proxy = "/api/v1/namespaces/default/services/web/proxy/cgi-bin/name"
+        by_service = self.lab.kubectl_text("get", "--raw", proxy).strip()
+        request = ("wget", "-qO-", "http://web.default/cgi-bin/name")
+        by_name = self.lab.kubectl_text("exec", pods[0], "--", *request).strip()
+        print(f"    {VIP} -> Service web -> {by_service}; {pods[0]} -> http://web.default -> {by_name}")
+        self.expect({by_service, by_name} <= set(pods), f"expected a response from one of {pods}")
         self.lab.kubectl_text("delete", "-f", str(kubernetes.WEB))
 
-    def build_again(self, names: list[str], record_vmid: int) -> dict:
-        before, mark = self.lab.start_times(names), self.lab.last_request()
-        run = self.play("site.yml", name="site-second", show=False)
-        self.seconds["site_second"] = run.seconds
+    def build_again(self, guide: ProxmoxGuide) -> None:
+        self.announce("Run site again, which must change nothing")
+        names = [machine["name"] for machine in self.report["machines"]]
+        before, last_request = self.lab.start_times(names), self.lab.last_request()
+        site, _get_nodes = guide.site()
+        self.seconds["site_second"] = self.summarize([site])
         after = self.lab.start_times(names)
-        writes, locks = self.lab.writes(mark, record_vmid)
-        second = {
-            "changed": run.changed,
+        restarted = [name for name in names if before[name] != after[name]]
+        writes, lock_writes = self.lab.writes(last_request, RECORD_VMID)
+        recap = new_user.play_recap(site)
+        changed = sum(host.changed for host in recap.values())
+        most_tasks = max(host.ok for host in recap.values())
+        print(f"    {changed} changed tasks, {len(writes)} writes to Proxmox VE, {len(restarted)} hosts with restarts")
+        self.expect(not changed, f"the second run changed something: {recap}")
+        self.expect(not writes, f"the second run wrote to Proxmox VE: {writes}")
+        self.expect(not restarted, f"the second run restarted something on {restarted}")
+        self.expect(most_tasks <= MAX_TASKS_PER_HOST, f"the second run took too many tasks: {recap}")
+        self.report["second_run"] = {
+            "changed": changed,
             "pve_writes": len(writes),
-            "lock_writes": locks,
-            "restarts": sum(
-                1
-                for name in names
-                for was, now in zip(before[name].splitlines(), after[name].splitlines())
-                if was != now
-            ),
-            "tasks_per_host_max": max(run.tasks_per_host.values()),
+            "lock_writes": lock_writes,
+            "restarts": len(restarted),
+            "tasks_per_host_max": most_tasks,
         }
-        print(f"    {json.dumps(second)}")
-        self.expect(not second["changed"], f"the second run changed {run.stats['changed']}")
-        self.expect(not writes, f"the second run wrote to Proxmox: {writes}")
-        self.expect(not second["restarts"], "the second run restarted something")
-        self.expect(second["tasks_per_host_max"] <= 60, f"tasks by host: {run.tasks_per_host}")
-        return second
 
-    def add_join_delete(self) -> None:
-        begun = time.monotonic()
-        self.play("playbooks/add_host.yml", "-e", "slipway_class=agent", show=False)
+    def add_join_delete(self, guide: ProxmoxGuide) -> None:
+        self.announce(f"Add the worker {NEW_WORKER}, join it, and delete it")
+        seconds = self.summarize(guide.add_host())
         spares = [machine["name"] for machine in self.lab.machines() if machine["role"] == "spare"]
-        self.expect(spares == ["prod-agent3"], f"the spare prod-agent3 was expected, there is {spares}")
-        self.play("playbooks/join_host.yml", "-e", "slipway_target_hosts=prod-agent3", show=False)
+        self.expect(spares == [NEW_WORKER], f"expected the spare {NEW_WORKER}, found {spares}")
+        seconds += self.summarize(guide.join_host())
         ready = [node["name"] for node in self.lab.nodes() if node["ready"]]
-        self.expect("prod-agent3" in ready, f"prod-agent3 is not among the Ready nodes {ready}")
-        self.play(
-            "playbooks/delete_host.yml",
-            "-e",
-            "slipway_target_hosts=prod-agent3",
-            "-e",
-            "slipway_confirm=prod-agent3",
-            show=False,
-        )
-        nodes = [node["name"] for node in self.lab.nodes()]
-        left = [machine["name"] for machine in self.lab.machines()]
-        self.expect("prod-agent3" not in nodes + left, "prod-agent3 is still there")
-        self.expect(len(nodes) == 5 and len(left) == 7, f"nodes {nodes}, machines {left}")
-        self.seconds["add_join_delete"] = time.monotonic() - begun
+        self.expect(NEW_WORKER in ready, f"{NEW_WORKER} is not among the Ready nodes {ready}")
+        seconds += self.summarize(guide.delete_host())
+        self.expect(self.lab.nodes() == self.report["nodes"], "the nodes are not the same as before")
+        self.expect(self.lab.machines() == self.report["machines"], "the machines are not the same as before")
+        self.seconds["add_join_delete"] = seconds
 
-    def run(self) -> dict:
-        report: dict = {
-            "machines": [],
-            "nodes": [],
-            "etcd_voters": 0,
-            "vip": {"address": VIP, "holder": None, "api_status": None},
-            "second_run": dict.fromkeys(("changed", "pve_writes", "lock_writes", "restarts", "tasks_per_host_max"), 0),
-        }
+    def run(self) -> dict[str, Any]:
+        """Run all steps until one fails, and return the report."""
         try:
-            self.set_up()
-            report.update(self.build())
-            self.ask_pods()
-            report["second_run"] = self.build_again(report.pop("names"), record_vmid=4000)
-            self.add_join_delete()
-        except (LabError, OSError, subprocess.SubprocessError, KeyError, ValueError) as error:
-            self.problems.append(f"{type(error).__name__}: {error}" if not isinstance(error, LabError) else str(error))
-            report.pop("names", None)
-        report["ok"] = not self.problems
-        report["seconds"] = {name: round(seconds, 1) for name, seconds in self.seconds.items()}
-        return report
-
-
-NEXT = """
-The lab is still up. Try:
-  make lab-shell                        a shell in the lab's network (ssh, curl, kubectl)
-  tests/lab/lab status                  the machines
-  tests/lab/lab ssh prod-lb1            onto one of them
-  tests/lab/lab freeze prod-lb1         a fault; thaw, cut and plug are the others
-  tests/lab/lab exec .venv/bin/ansible-playbook -i examples/ha/inventory.yml -e @{vars} site.yml
-  make demo-down                        removes all of it but the caches
-"""
+            self.start_lab()
+            with new_user.create(self.lab, log=self.lab.work / "commands.log") as user:
+                guide = new_user.proxmox_guide(self.lab, user)
+                self.prepare_proxmox(guide)
+                self.build(guide)
+                self.check_pods()
+                self.build_again(guide)
+                self.add_join_delete(guide)
+        except (CommandError, LabError, subprocess.SubprocessError) as error:
+            self.problems.append(str(error))
+        seconds = {name: round(value, 1) for name, value in self.seconds.items()}
+        return {"ok": not self.problems, "seconds": seconds, **self.report}
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--releases", metavar="URL", nargs="?", const="", help="as of `tests/lab/lab up`")
+    parser.add_argument("--releases", metavar="URL", nargs="?", const="", help="see `tests/lab/lab up --help`")
+    parser.add_argument("--no-ansible-cfg", action="store_true", help="delete the example's ansible.cfg")
     options = parser.parse_args()
-    # As an interrupt from the keyboard: what was started ends, too.
+    # Handle SIGTERM like Ctrl-C, so that running commands are ended, too.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     lab = Lab()
     fresh_folder(lab.work)
-    demo = Demo(lab, [] if options.releases is None else list(filter(None, ["--releases", options.releases])))
+    lab_options = [] if options.releases is None else list(filter(None, ["--releases", options.releases]))
+    demo = Demo(lab, lab_options, keep_ansible_cfg=not options.no_ansible_cfg)
     try:
         report = demo.run()
     except KeyboardInterrupt:
-        print("\nThe demo was interrupted: `make demo` begins it anew, `make demo-down` removes it.", file=sys.stderr)
+        print("\nThe demo was interrupted. `make demo` starts over, and `make demo-down` cleans up.", file=sys.stderr)
         return 130
     jsonschema.validate(report, json.loads(SCHEMA.read_text()))
-    target = lab.work / "report.json"
-    target.write_text(json.dumps(report, indent=2) + "\n")
-    print(f"\n{json.dumps(report['seconds'])}\nreport: {target.relative_to(TOP)}")
-    if report["ok"]:
-        print(NEXT.format(vars=(lab.folder / "vars.yml").relative_to(TOP)))
-    else:
-        print("\nThe demo failed:", *demo.problems, sep="\n  ", file=sys.stderr)
-    return 0 if report["ok"] else 1
+    (lab.work / "report.json").write_text(json.dumps(report, indent=2) + "\n")
+    files = f"The output of all commands and the measurements are in {lab.work.relative_to(TOP)}."
+    if not report["ok"]:
+        print("\nThe demo failed:", *demo.problems, files, sep="\n", file=sys.stderr)
+        return 1
+    minutes, total = report["seconds"]["first_cluster"] / 60, (time.time() - demo.started) / 60
+    print(f"\nThe demo passed. The first cluster was ready after {minutes:.1f} minutes, of {total:.1f} in all.")
+    print(files)
+    variables = (lab.folder / "vars.yml").relative_to(TOP)
+    print(NEXT_STEPS.format(kubeconfig=lab.kubeconfig.relative_to(TOP), variables=variables))
+    return 0
 
 
 if __name__ == "__main__":

@@ -15,6 +15,8 @@ from pathlib import Path
 CLONE_NEWNS = 0x00020000
 CLONE_NEWNET = 0x40000000
 MS_RDONLY, MS_BIND, MS_REC, MS_PRIVATE = 0x1, 0x1000, 0x4000, 0x40000
+# The same number on all architectures.
+SYS_PIDFD_OPEN = 434
 
 _libc = ctypes.CDLL(None, use_errno=True)
 
@@ -31,6 +33,13 @@ def _check(result: int, what: str) -> None:
 
 def unshare(flags: int) -> None:
     _check(_libc.unshare(flags), "unshare")
+
+
+def pidfd_open(pid: int) -> int:
+    """Return a file descriptor for a process, like os.pidfd_open, which conda-forge's Python is built without."""
+    descriptor = _libc.syscall(SYS_PIDFD_OPEN, pid, 0)
+    _check(min(descriptor, 0), "pidfd_open")
+    return descriptor
 
 
 def enter_netns(path: Path) -> None:

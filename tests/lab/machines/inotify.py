@@ -18,6 +18,8 @@ import struct
 import threading
 import zlib
 
+from tests.lab.machines import host
+
 _libc = ctypes.CDLL(None, use_errno=True)
 
 # Per architecture: audit number, then the system calls inotify_init (absent on newer ones), inotify_init1, setresuid,
@@ -68,7 +70,7 @@ def catch() -> int:
 
 def take(pid: int, descriptor: int) -> int:
     """Get the listener out of the process that has called `catch`."""
-    pidfd = os.pidfd_open(pid)
+    pidfd = host.pidfd_open(pid)
     try:
         return _call(_ARCHITECTURES[platform.machine()][5], pidfd, descriptor, 0, what="pidfd_getfd")
     finally:

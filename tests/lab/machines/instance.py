@@ -17,6 +17,8 @@ PREFIX = 24
 PROXY_PORT = 3142
 MIRROR_PORT = 8080
 RELEASES_PORT = 8081
+IMAGES_PORT = 8082
+IMAGES_URL = f"http://{GATEWAY}:{IMAGES_PORT}"
 # One address for each simulated PVE node.
 PVE_ADDRESSES = ("192.0.2.2", "192.0.2.3", "192.0.2.4")
 
@@ -78,6 +80,16 @@ class Instance:
     def real_rke2(self) -> Path:
         """Is there when machines run RKE2 itself, which wants more of them than the stand-in."""
         return self.dir / "real_rke2"
+
+    @property
+    def home(self) -> Path:
+        """The home directory of the user who follows the guides. It must be outside the checkout."""
+        return cache_dir() / f"home-{self.name}"
+
+    @property
+    def token_file(self) -> Path:
+        """A token that `setup_proxmox` has created. If the file exists, it replaces the simulator's built-in token."""
+        return self.dir / "token.env"
 
     @property
     def ssh_key(self) -> Path:

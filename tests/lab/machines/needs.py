@@ -24,7 +24,7 @@ CONTROLLERS = ("cpu", "cpuset", "memory", "pids")
 @dataclass(frozen=True)
 class Wish:
     # Debian's base, Python and Kubernetes, and what building them takes meanwhile.
-    cache: int = 7 * GIB
+    cache: int = 4 * GIB
     # What seven machines write.
     machines: int = 3 * GIB
     memory: int = 3 * GIB
@@ -33,7 +33,7 @@ class Wish:
 
 STAND_IN = Wish()
 # Its images, and what five nodes unpack of them.
-REAL = Wish(9 * GIB, 21 * GIB, 6 * GIB, CONTROLLERS)
+REAL = Wish(6 * GIB, 21 * GIB, 6 * GIB, CONTROLLERS)
 
 
 @dataclass(frozen=True)

@@ -371,7 +371,7 @@ class NspawnMachines:
                 self._watcher = threading.Thread(target=self._watch_loop, name="machines", daemon=True)
                 self._watcher.start()
             watched = self._watched[vmid] = _Watched(vmid, popen)
-            fd = os.pidfd_open(popen.pid)
+            fd = host.pidfd_open(popen.pid)
             self._fds[fd] = watched
             self._epoll.register(fd, select.EPOLLIN)
 

@@ -23,6 +23,7 @@ from tests.lab.machines import host, inotify
 from tests.lab.machines.host import Cgroup, LabError, Process
 from tests.lab.machines.instance import TOP
 from tests.lab.machines.needs import CONTROLLERS
+from tests.tools import measure
 
 REBOOT = 133
 # The firmware has found nothing on the network.
@@ -145,7 +146,7 @@ class Machine:
             binds.append(f"--bind={source}:{target}")
         if self.real_rke2:
             binds.append(f"--bind-ro={TOP / 'tests/lab/machines/udev.conf'}:{UDEV_TARGET}")
-        return [*POD_OPTIONS, *binds]
+        return [*POD_OPTIONS, *binds, *measure.nspawn_options()]
 
     def power_on(self, network: bool) -> int:
         """Start the container in namespaces and a cgroup of its own; its NICs are there before it runs."""

@@ -10,19 +10,19 @@ import re
 import time
 import urllib.error
 import urllib.request
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import quote, unquote, urljoin
 
 from tests.lab.machines.host import LabError
 from tests.lab.machines.instance import cache_dir
-from tests.lab.rke2.pack import ARCHIVE, BUNDLE, CHECKSUMS, STAND_IN
+from tests.lab.rke2.pack import CHECKSUMS, STAND_IN
 
 SERVER = "https://github.com/rancher/rke2/releases/download"
 CHANNELS = "https://update.rke2.io/v1-release/channels/"
-# The second holds all container images of a cluster with the usual network, so no registry is asked.
-FILES = (BUNDLE, ARCHIVE)
+# What the lab's clusters add to their variables. kured's chart and image are not part of the release.
+CLUSTER_VARIABLES = {"slipway_kured": {"enabled": False}}
 VERSION = re.compile(r"v\d+\.\d+\.\d+\+rke2r\d+")
 FAILURES = (urllib.error.URLError, http.client.HTTPException, OSError)
 MIB = 1 << 20
@@ -104,14 +104,14 @@ def _download(url: str, target: Path, say: Callable[[str], None]) -> None:
             raise LabError(f"{url}: {problem}. Run this again: it goes on after the {size // MIB} MiB that it has")
 
 
-def fetch(release: Release, say: Callable[[str], None] = print) -> None:
-    """What the cache lacks of it, checked."""
+def fetch(release: Release, names: Sequence[str], say: Callable[[str], None] = print) -> None:
+    """Download and verify the named files of a release, unless they are in the cache. Raises LabError on failure."""
     folder = release.root / release.version
     folder.mkdir(parents=True, exist_ok=True)
     with open(release.root / ".lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         sums = {name: digest for digest, name in (line.split() for line in release.checksums.splitlines())}
-        for number, name in enumerate(FILES, 1):
+        for number, name in enumerate(names, 1):
             target, part = folder / name, folder / f".{name}"
             if target.exists():
                 continue
@@ -125,5 +125,5 @@ def fetch(release: Release, say: Callable[[str], None] = print) -> None:
                 part.unlink()
                 raise LabError(f"{release.url}/{name}: not what its checksum says")
             part.rename(target)
-            say(f"RKE2 {release.version}: {number} of {len(FILES)}, {name}, {time.monotonic() - begun:.1f} s")
+            say(f"RKE2 {release.version}: {number} of {len(names)}, {name}, {time.monotonic() - begun:.1f} s")
         (folder / CHECKSUMS).write_text(release.checksums)

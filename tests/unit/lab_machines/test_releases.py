@@ -10,13 +10,17 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
+from ansible_collections.slipway.cluster.plugins.module_utils._cluster.spec.mirror import node_images
+from ansible_collections.slipway.cluster.plugins.module_utils._cluster.spec.normal import public
 
 from tests.lab.machines.host import LabError
-from tests.lab.rke2 import releases
+from tests.lab.rke2 import fill_mirror, releases
+from tests.lab.rke2.pack import BUNDLE
 
 VERSION = "v1.99.1+rke2r1"
 FOLDER = "/rke2/releases/download/v1.99.1%2Brke2r1"
-CONTENT = {name: name.encode() * 1000 for name in releases.FILES}
+FILES = fill_mirror.release_files(VERSION)
+CONTENT = {name: name.encode() * 1000 for name in FILES}
 
 
 class Server(BaseHTTPRequestHandler):
@@ -70,19 +74,27 @@ def test_a_broken_download_goes_on_where_it_was(server: str) -> None:
     release = releases.find(server)
     Server.cuts, Server.asked = [700, 0], []
     with pytest.raises(LabError, match="Run this again: it goes on"):
-        releases.fetch(release, lambda _line: None)
-    releases.fetch(release, lambda _line: None)
-    releases.fetch(release, lambda _line: None)
-    first, second = releases.FILES
+        releases.fetch(release, FILES, lambda _line: None)
+    releases.fetch(release, FILES, lambda _line: None)
+    releases.fetch(release, FILES, lambda _line: None)
+    first, second = FILES
     assert Server.asked == [(first, ""), (first, "bytes=700-"), (first, "bytes=700-"), (second, "")]
-    assert {name: (release.root / VERSION / name).read_bytes() for name in releases.FILES} == CONTENT
+    assert {name: (release.root / VERSION / name).read_bytes() for name in FILES} == CONTENT
 
 
 def test_what_is_damaged_is_fetched_anew(server: str) -> None:
     release = releases.find(server)
-    name = f"{FOLDER}/{releases.FILES[0]}"
+    name = f"{FOLDER}/{FILES[0]}"
     good, Server.files[name] = Server.files[name], b"something else"
     with pytest.raises(LabError, match="not what its checksum says"):
-        releases.fetch(release, lambda _line: None)
+        releases.fetch(release, FILES, lambda _line: None)
     Server.files[name] = good
-    releases.fetch(release, lambda _line: None)
+    releases.fetch(release, FILES, lambda _line: None)
+
+
+@pytest.mark.parametrize("version", ["v1.35.9+rke2r1", "v1.36.3+rke2r1"])
+def test_the_lab_downloads_every_release_archive_that_nodes_request(version: str) -> None:
+    spec = public({**releases.CLUSTER_VARIABLES, "slipway_mirror": "http://mirror.example.com"})
+    urls = [entry["url"] for entry in node_images(spec, version)]
+    requested = {url.rpartition("/")[2] for url in urls if "/releases/" in url}
+    assert {BUNDLE, *requested} == set(fill_mirror.release_files(version))
