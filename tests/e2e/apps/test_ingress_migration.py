@@ -3,17 +3,11 @@
 
 from __future__ import annotations
 
-import shutil
-
 import pytest
 
 from tests.e2e.apps.apps_lab import Apps, wait_for
 
-pytestmark = [
-    pytest.mark.lab,
-    pytest.mark.long,
-    pytest.mark.skipif(not shutil.which("micromamba"), reason="micromamba, which fetches Traefik, is not installed"),
-]
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 INGRESS = """
 apiVersion: networking.k8s.io/v1
 kind: Ingress

@@ -19,6 +19,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.lab import new_user
 from tests.lab.cluster import BIN, OLD, TOP, Lab, LabError, Run, parse_env
 from tests.lab.leaks import held, leaks, leaks_on
 
@@ -78,7 +79,6 @@ def installed(tmp_path_factory) -> dict[str, str]:
     return {"ANSIBLE_COLLECTIONS_PATH": str(folder / "collections"), "ANSIBLE_CONFIG": str(folder / "empty.cfg")}
 
 
-@pytest.mark.long
 def test_the_installed_collection_finds_nothing_to_do_also_without_the_proxmox_api(lab, undisturbed, installed):
     machines = lab.work / "machines.yml"
     mark = lab.last_request()
@@ -158,6 +158,12 @@ def wait_for(condition, seconds: float, what: str):
             return found
         time.sleep(0.2)
     raise AssertionError(f"not within {seconds} s: {what}")
+
+
+def test_the_guides_destroy_leaves_no_vm(lab, undisturbed):
+    with new_user.continue_demo(lab) as guide:
+        guide.destroy()
+    assert lab.admin("GET", "/state")["vms"] == {}
 
 
 def test_check_mode_on_an_empty_proxmox_writes_nothing(lab, undisturbed):

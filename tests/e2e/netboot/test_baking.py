@@ -23,7 +23,7 @@ from tests.lab.cluster import TOP
 from tests.lab.machines.host import wait_for
 from tests.lab.rke2.pack import RELEASES
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = pytest.mark.lab
 EXAMPLE = TOP / "examples/baked"
 CLASSES = yaml.safe_load((EXAMPLE / "group_vars/all.yml").read_text())["slipway_classes"]
 NO_SSH = "#cloud-config\nbootcmd: [[systemctl, mask, --now, --no-block, ssh.service, ssh.socket]]\n"
@@ -124,6 +124,7 @@ def test_agents_join_without_ssh_and_without_any_source(bakery: Bakery) -> None:
     assert (ticket["token"], ticket["content"]) == ("", {}) and ticket["nonce"] not in output
 
 
+@pytest.mark.long
 def test_a_spare_waits_for_join_host(bakery: Bakery) -> None:
     name = "prod-agent2"
     bakery.good("add_host", "--check", target_hosts=name)
@@ -139,6 +140,7 @@ def test_a_spare_waits_for_join_host(bakery: Bakery) -> None:
     bakery.good("delete_host", target_hosts=name, confirm=name)
 
 
+@pytest.mark.long
 def test_a_second_request_is_refused_and_reported(bakery: Bakery) -> None:
     nonce = bakery.tickets()["prod-agent1"]["nonce"]
     call = f"r.urlopen('{JOIN}', b'nonce={nonce}', context=ssl._create_unverified_context())"
@@ -149,6 +151,7 @@ def test_a_second_request_is_refused_and_reported(bakery: Bakery) -> None:
     bakery.good("verify")
 
 
+@pytest.mark.long
 def test_a_reboot_installs_again_and_the_node_stays(bakery: Bakery) -> None:
     name, before = "prod-cattle1", bakery.node("prod-cattle1")["metadata"]
     bakery.lab.call("agent", name, "guest-exec", json.dumps({"path": "touch", "arg": ["/srv/data"]}))
@@ -164,6 +167,7 @@ def test_a_reboot_installs_again_and_the_node_stays(bakery: Bakery) -> None:
     assert "Permission denied" in (bakery.disk(name) / "srv/route").read_text()
 
 
+@pytest.mark.long
 def test_a_baked_agent_is_ready_sooner(bakery: Bakery) -> None:
     seconds = {}
     for name in ("prod-plain1", "prod-agent2"):
@@ -177,6 +181,7 @@ def test_a_baked_agent_is_ready_sooner(bakery: Bakery) -> None:
     assert seconds["prod-agent2"] <= seconds["prod-plain1"] / 2
 
 
+@pytest.mark.long
 def test_repair_replaces_a_dead_agent_from_the_image(bakery: Bakery) -> None:
     name, before = "prod-agent1", bakery.node("prod-agent1")["metadata"]["uid"]
     bakery.lab.call(
@@ -187,6 +192,7 @@ def test_repair_replaces_a_dead_agent_from_the_image(bakery: Bakery) -> None:
     assert bakery.nodes == dict.fromkeys(NODES, True) and bakery.node(name)["metadata"]["uid"] != before
 
 
+@pytest.mark.long
 def test_after_an_upgrade_the_image_is_baked_anew_and_a_reboot_takes_it(bakery: Bakery) -> None:
     bakery.release["version"] = NEWER
     assert "prod-agent1, prod-cattle1: left out" in " ".join(bakery.good("upgrade").output.split())
@@ -199,6 +205,7 @@ def test_after_an_upgrade_the_image_is_baked_anew_and_a_reboot_takes_it(bakery: 
     assert bakery.node("prod-cattle1")["status"]["nodeInfo"]["kubeletVersion"] == NEWER
 
 
+@pytest.mark.long
 def test_delete_host_revokes_the_token_and_destroy_leaves_nothing(bakery: Bakery) -> None:
     lasting = "bootstrap-token-" + bakery.tickets()["prod-cattle1"]["token"].rpartition(":")[2][:6]
     assert lasting in bakery.tokens()

@@ -16,7 +16,7 @@ import pytest
 from tests.e2e.netboot.verbs_lab import BOOT, SERVICE, VerbsLab
 from tests.lab.cluster import TOP
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = pytest.mark.lab
 HERE = "tests/e2e/netboot"
 METAL = "192.0.2.51"
 
@@ -94,6 +94,7 @@ def test_added_and_installed_again(metal: Metal) -> None:
     assert (metal.state, metal.boots) == (("done", "ready"), ["installed"] * 2)
 
 
+@pytest.mark.long
 def test_what_is_on_restarts_itself_to_be_installed_again(metal: Metal) -> None:
     """A magic packet only wakes."""
     metal.lab.on(
@@ -109,6 +110,7 @@ def test_what_is_on_restarts_itself_to_be_installed_again(metal: Metal) -> None:
     assert "installed" in metal.lab.on("metal1", "sudo journalctl -o cat -u firmware")
 
 
+@pytest.mark.long
 def test_joined(metal: Metal) -> None:
     boots = metal.boots
     metal.good("site")
@@ -119,6 +121,7 @@ def test_joined(metal: Metal) -> None:
     assert metal.boots == boots
 
 
+@pytest.mark.long
 def test_a_member_keeps_running_when_its_network_card_is_another_one(metal: Metal) -> None:
     boots, mac = metal.boots, metal.mac
     metal.mac = "02:00:00:00:00:99"
@@ -130,6 +133,7 @@ def test_a_member_keeps_running_when_its_network_card_is_another_one(metal: Meta
     assert metal.nodes == {"metal1": True, "prod-server1": True}
 
 
+@pytest.mark.long
 def test_a_member_keeps_running_when_the_boot_server_has_forgotten_it(metal: Metal) -> None:
     boots, entries = metal.boots, SERVICE["entries"]
     metal.lab.on("control1", f"sudo mv {entries} {entries}.lost && sudo mkdir {entries}")
@@ -141,6 +145,7 @@ def test_a_member_keeps_running_when_the_boot_server_has_forgotten_it(metal: Met
     assert (metal.boots, metal.state) == (boots, ("done", "joined"))
 
 
+@pytest.mark.long
 def test_deleted(metal: Metal) -> None:
     metal.good("delete_host", target_hosts="metal1", confirm="metal1", replace=True)
     assert metal.nodes == {"prod-server1": True} and metal.entries == []

@@ -20,7 +20,7 @@ from tests.e2e.netboot.verbs_lab import BOOT, VerbsLab
 from tests.lab.cluster import TOP
 from tests.lab.machines.host import wait_for
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = pytest.mark.lab
 EXAMPLE = TOP / "examples/pool"
 # As variables of the tests, without their prefix.
 CI = {name[8:]: value for name, value in yaml.safe_load((EXAMPLE / "ci.yml").read_text()).items()}
@@ -73,6 +73,14 @@ def pool() -> Iterator[Pool]:
         found.lab.call("down")
 
 
+def test_a_claimed_machine_is_listed_and_release_wipes_it(pool: Pool) -> None:
+    pool.good("add_host", target_hosts="ci-gpu1", **CI)
+    assert pool.table() == {"rack1": "ci-gpu1 of ci", "rack2": "free", "rack3": "free"}
+    pool.good("release", target_hosts="rack1", confirm="rack1", force=True)
+    assert pool.table() == dict.fromkeys(pool.machines, "free")
+
+
+@pytest.mark.long
 def test_site_claims_installs_and_joins_also_when_it_is_killed(pool: Pool) -> None:
     # One that is on may be at work, with its entry lost.
     (pool.lab.folder / "rack1.state").write_text("on\n")
@@ -88,6 +96,7 @@ def test_site_claims_installs_and_joins_also_when_it_is_killed(pool: Pool) -> No
     assert pool.good("site").changed == 0
 
 
+@pytest.mark.long
 def test_a_second_cluster_takes_the_rest_and_a_fourth_claim_is_refused(pool: Pool) -> None:
     pool.good("add_host", target_hosts="ci-gpu1,ci-gpu2", **CI)
     assert pool.table() == {"rack1": "prod-gpu1 of prod", "rack2": "ci-gpu1 of ci", "rack3": "ci-gpu2 of ci"}
@@ -96,6 +105,7 @@ def test_a_second_cluster_takes_the_rest_and_a_fourth_claim_is_refused(pool: Poo
     pool.refused(words, "preflight", hosts={"prod-gpu2": {}})
 
 
+@pytest.mark.long
 def test_a_machine_that_is_given_back_comes_to_the_other_cluster_wiped(pool: Pool) -> None:
     pool.lab.on("rack1", "sudo touch /srv/data-of-prod")
     wish = {"target_hosts": "prod-gpu1", "confirm": "prod-gpu1", "replace": True}
@@ -106,6 +116,7 @@ def test_a_machine_that_is_given_back_comes_to_the_other_cluster_wiped(pool: Poo
     assert pool.lab.on("rack1", "hostname; ls /srv").split() == ["ci-gpu3"]
 
 
+@pytest.mark.long
 def test_release_and_destroy_free_them(pool: Pool) -> None:
     pool.refused("overwrites all disks there", "release", target_hosts="rack2")
     pool.refused("rack2 is ci-gpu1 of ci", "release", target_hosts="rack2", confirm="rack2")
@@ -115,6 +126,7 @@ def test_release_and_destroy_free_them(pool: Pool) -> None:
     assert pool.table() == dict.fromkeys(pool.machines, "free")
 
 
+@pytest.mark.long
 def test_a_vm_is_claimed_wiped_and_stays(pool: Pool) -> None:
     mac = "02:00:00:00:00:54"
     (pool.lab.folder / "boot_url").write_text(BOOT)
