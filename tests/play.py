@@ -9,8 +9,17 @@ import subprocess
 import sys
 from collections.abc import Mapping
 from pathlib import Path
+from typing import Any
 
 TOP = Path(__file__).resolve().parent.parent
+
+
+def module_result(output: str) -> dict[str, Any]:
+    """Parse what a module printed, as the controller does."""
+    result = json.loads(output)
+    # Since ansible-core 2.22, a module lists its secrets here, and the controller removes the list.
+    result.pop("_ansible_new_secrets", None)
+    return result
 
 
 def run_play(

@@ -21,7 +21,6 @@ import argparse
 import http.client
 import json
 import re
-import ssl
 import sys
 import time
 from dataclasses import dataclass, field
@@ -33,6 +32,7 @@ if __package__ in (None, ""):
     sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from tests.lab.pve.server import Simulator  # noqa: E402
+from tests.lab.pve.tls import client_context
 
 PREVIOUS = {2: 1, 6: 5, 7: 6, 9: 8}
 OVERSIZED = 600_000
@@ -72,7 +72,7 @@ class Client:
 
     def __init__(self, sim: Simulator) -> None:
         self.sim = sim
-        self.context = ssl.create_default_context(cafile=sim.ca_path)
+        self.context = client_context(sim.ca_path)
         self.connection: http.client.HTTPSConnection | None = None
         self.tickets: dict[str, tuple[str, str]] = {}
 

@@ -9,6 +9,7 @@ import typing as t
 from dataclasses import dataclass
 
 from .._common.errors import SlipwayError
+from .._common.tls import accept_private_ca
 
 try:
     import requests
@@ -66,6 +67,8 @@ class Client:
         self.calls = {"reads": 0, "writes": 0}
         self.user = User("")
         self.session = requests.Session()
+        if options["validate_certs"] and options["ca_path"]:
+            accept_private_ca(self.session)
         login = requests.auth.HTTPBasicAuth(options["controller_username"] or "", options["controller_password"] or "")
         # As a function, so that a ~/.netrc doesn't replace it.
         self.session.auth = self._send_token if self.token else login

@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 
 from .._common.errors import Refused
 from .._common.formats import url_host
+from .._common.tls import accept_private_ca
 from .engine import LOST_AFTER, CannotAsk, PowerError, Silent, Switch
 
 IMPORT_ERROR: str | None = None
@@ -78,6 +79,8 @@ class Redfish(Switch):
         self.web.trust_env = False
         check = settings.get("validate_certs") is not False
         self.web.verify = (settings.get("ca_path") or True) if check else False
+        if check and settings.get("ca_path"):
+            accept_private_ca(self.web)
         self._session = ""
         self._system = ""
 

@@ -15,6 +15,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from tests.lab.pve import ha_manager
 from tests.lab.pve.server import Simulator
+from tests.play import module_result
 
 try:
     from ansible.module_utils.testing import patch_module_args
@@ -72,7 +73,7 @@ class Lab:
             contextlib.suppress(SystemExit),
         ):
             module.main()
-        return Result({**json.loads(out.getvalue().strip().splitlines()[-1]), "warnings": said})
+        return Result({**module_result(out.getvalue().strip().splitlines()[-1]), "warnings": said})
 
     def ok(self, name: str, /, check: bool = False, **options: t.Any) -> Result:
         result = self.run(name, check, **options)

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import datetime
 import ipaddress
+import ssl
 from pathlib import Path
 
 from cryptography import x509
@@ -32,6 +33,13 @@ def _pem_key(key: ec.EllipticCurvePrivateKey) -> bytes:
     return key.private_bytes(
         serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
     )
+
+
+def client_context(ca_path: Path | str) -> ssl.SSLContext:
+    """Return a context that trusts the CA. Like that of Proxmox VE it has no keyUsage, which Python 3.13 requires."""
+    context = ssl.create_default_context(cafile=ca_path)
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    return context
 
 
 def make_certificates(directory: Path, hosts: list[str]) -> tuple[Path, Path, str]:

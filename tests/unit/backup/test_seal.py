@@ -17,6 +17,8 @@ from ansible.module_utils.testing import patch_module_args
 from ansible_collections.slipway.cluster.plugins.module_utils._common import age as _seal
 from ansible_collections.slipway.cluster.plugins.module_utils._node import bundle
 
+from tests.play import module_result
+
 SECRET = b"the token of the cluster, 0123456789\n"
 
 
@@ -98,7 +100,7 @@ def test_the_module_tells_what_a_backup_holds(tmp_path, keys, capsys):
         arguments = {"file": str(tmp_path / file), "key_file": str(keys[0])}
         with patch_module_args(arguments), pytest.raises(SystemExit):
             module.main()
-        return json.loads(capsys.readouterr().out)
+        return module_result(capsys.readouterr().out)
 
     assert run("sealed")["manifest"]["cluster"] == "prod"
     assert "Unable to use the backup" in run("plain")["msg"]

@@ -12,6 +12,8 @@ from typing import Any
 import pytest
 from ansible.module_utils.testing import patch_module_args
 
+from tests.play import module_result
+
 HERE = Path(__file__).parent
 
 
@@ -84,7 +86,7 @@ class Cluster:
         code = importlib.import_module(f"ansible_collections.slipway.cluster.plugins.modules.{module}")
         with patch_module_args({**arguments, "_ansible_check_mode": check}), pytest.raises(SystemExit):
             code.main()
-        result = json.loads(self.capsys.readouterr().out)
+        result = module_result(self.capsys.readouterr().out)
         assert not result.get("warnings") and not result.get("deprecations")
         return result
 

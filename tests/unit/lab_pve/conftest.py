@@ -42,6 +42,12 @@ class Lab:
         self.done(self.admin.nodes(node).qemu.post(vmid=vmid, **options))
 
 
+@pytest.fixture(autouse=True)
+def accept_the_simulators_ca(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Turn off the strict checks of Python 3.13: like that of Proxmox VE, the simulator's CA has no keyUsage."""
+    monkeypatch.setattr("urllib3.util.ssl_.VERIFY_X509_STRICT", 0)
+
+
 @pytest.fixture
 def lab() -> Iterator[Lab]:
     with Simulator(scenario="lab", pve="9.2") as sim:

@@ -6,7 +6,6 @@ from __future__ import annotations
 import json
 import random
 import re
-import ssl
 from collections.abc import Iterator
 from http.client import HTTPSConnection
 from typing import Any
@@ -17,6 +16,7 @@ import pytest
 from tests.lab.pve.scenarios import ADMIN_SECRET
 from tests.lab.pve.schema import load
 from tests.lab.pve.server import Simulator
+from tests.lab.pve.tls import client_context
 
 REQUESTS = 1500
 TOKEN = {"Authorization": f"PVEAPIToken=admin@pve!full={ADMIN_SECRET}"}
@@ -97,7 +97,7 @@ class Client:
 
     def __init__(self, sim: Simulator) -> None:
         self.connection = HTTPSConnection(
-            sim.host, sim.port, context=ssl.create_default_context(cafile=sim.ca_path), timeout=30
+            sim.host, sim.port, context=client_context(sim.ca_path), timeout=30
         )
 
     def ask(self, method: str, path: str, params: dict[str, str]) -> tuple[int, Any]:

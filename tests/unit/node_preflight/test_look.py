@@ -44,6 +44,7 @@ def test_a_refusal_shows_that_the_way_is_free():
     assert not preflight.udp_silent("127.0.0.1", port, 1)
 
 
+@pytest.mark.host
 def test_one_lost_packet_is_no_firewall():
     """Neighbours go on for a while sending to a machine whose place another one has taken."""
 

@@ -17,6 +17,8 @@ import pytest
 import yaml
 from ansible.module_utils.testing import patch_module_args
 
+from tests.play import module_result
+
 TOP = Path(__file__).resolve().parents[3]
 MAC = "02:00:00:00:00:51"
 NAME = "02-00-00-00-00-51"
@@ -107,7 +109,7 @@ class BootServer:
         arguments = {"config": str(self.config), "_ansible_check_mode": check, **options}
         with patch_module_args(arguments), pytest.raises(SystemExit):
             found.main()
-        return json.loads(self.capsys.readouterr().out)
+        return module_result(self.capsys.readouterr().out)
 
     def arm(self, **options: Any) -> dict[str, Any]:
         return self.run("pxe_entry", **{"mac": MAC, "name": "metal1", "profile": "debian12", **options})
