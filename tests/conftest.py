@@ -40,12 +40,12 @@ def pytest_configure(config: pytest.Config) -> None:
 
 @pytest.fixture(autouse=True, scope="session")
 def no_proxy_for_tests() -> Generator[None]:
-    """Bypass the user's proxy: one that listens on loopback would pass requests on to the network."""
+    """Unset the user's proxy, which would pass requests on to the network if it listens on loopback."""
     with pytest.MonkeyPatch.context() as patch:
         if network_guard.ACTIVE_VARIABLE in os.environ:
-            patch.setenv(conda.NO_PROXY_BACKUP, os.environ.get("no_proxy", os.environ.get("NO_PROXY", "")))
-            patch.setenv("no_proxy", "*")
-            patch.setenv("NO_PROXY", "*")
+            for name in [name for name in os.environ if name.lower() in conda.PROXY_VARIABLES]:
+                patch.setenv(conda.PROXY_BACKUP_PREFIX + name, os.environ[name])
+                patch.delenv(name)
         yield
 
 

@@ -47,7 +47,7 @@ holds() {{ [ -n "$nonce" ] && grep -qsF "$nonce" $name.lock; }}
 put() {{ echo $new | base64 -d >$name.new && sync $name.new && mv $name.new $name.$1 && sync .; }}
 [ $operation != take ] || mkdir -p $folder
 cd $folder 2>/dev/null || {{ echo "slipway:::0"; exit; }}
-exec 9<.; flock 9
+exec 9<.; flock 9 || exit
 {operation}
 echo "slipway:$(text lock):$(text record):$(($(date +%s) - $(stat -c %Y $name.lock 2>/dev/null || echo 0)))"
 rmdir $folder 2>/dev/null; :"""

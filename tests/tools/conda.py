@@ -26,8 +26,9 @@ from pathlib import Path
 from unittest import mock
 
 CACHE = Path(os.environ.get("SLIPWAY_CACHE") or Path.home() / ".cache" / "slipway").absolute()
-# tests/conftest.py disables proxies for the tests, and keeps the user's value of no_proxy in this variable.
-NO_PROXY_BACKUP = "SLIPWAY_NO_PROXY"
+# tests/conftest.py unsets these for the tests, and keeps their values under names with this prefix.
+PROXY_VARIABLES = ("http_proxy", "https_proxy", "all_proxy", "no_proxy")
+PROXY_BACKUP_PREFIX = "SLIPWAY_SAVED_"
 INSTALLERS = (
     "uv==0.13.15",
     "py-rattler==0.30.0; python_version >= '3.10'",
@@ -77,8 +78,9 @@ def cached_directory(name: str, inputs: Sequence[str], description: str, build: 
 def download_environment() -> dict[str, str]:
     """Return the environment for a process that installs packages, which tests/tools/network_guard.py lets through."""
     environment = {**os.environ, "SLIPWAY_ALLOW_DOWNLOADS": "1"}
-    if NO_PROXY_BACKUP in environment:
-        environment["no_proxy"] = environment["NO_PROXY"] = environment[NO_PROXY_BACKUP]
+    for name, value in os.environ.items():
+        if name.startswith(PROXY_BACKUP_PREFIX):
+            environment[name.removeprefix(PROXY_BACKUP_PREFIX)] = value
     return environment
 
 

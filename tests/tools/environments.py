@@ -27,6 +27,16 @@ OLDEST_PYTHON = {
     "2.21": "3.12",
     "2.22": "3.13",
 }
+# conda-forge package -> the executables of it that the tests use.
+PROGRAMS = {
+    "shellcheck=0.11": ["shellcheck"],
+    "openssh": ["ssh", "ssh-keygen", "ssh-keyscan", "scp", "sftp"],
+    "openssl": ["openssl"],
+    "procps-ng": ["ps", "pgrep"],
+    "util-linux": ["flock"],
+    "zstd": ["zstd"],
+    "xz": ["xz"],
+}
 # uv does not read pip's configuration, so these settings are passed on: pip's name -> uv's environment variable.
 PIP_SETTINGS = {
     "index-url": "UV_DEFAULT_INDEX",
@@ -111,6 +121,14 @@ def core_environment(release: str) -> Path:
 
 
 def programs() -> Path:
-    """Return the directory of the executables that `make test` needs and that not every Linux system has."""
-    prefix = conda.cached_prefix("programs", ["shellcheck=0.11", "openssh", "openssl"])
-    return prefix / "bin"
+    """Return a directory with the executables that `make test` needs and that not every Linux system has."""
+
+    def build(directory: Path) -> None:
+        conda.install(directory / "prefix", list(PROGRAMS))
+        (directory / "bin").mkdir()
+        for names in PROGRAMS.values():
+            for name in names:
+                (directory / "bin" / name).symlink_to((directory / "prefix" / "bin" / name).resolve(strict=True))
+
+    description = f"{', '.join(PROGRAMS)} from conda-forge"
+    return conda.cached_directory("programs", [repr(PROGRAMS)], description, build) / "bin"

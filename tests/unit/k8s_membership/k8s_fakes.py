@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import importlib
 import json
-import shutil
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -60,7 +60,7 @@ class Cluster:
     def __init__(self, folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
         self.folder, self.capsys = folder, capsys
         self.kubectl = folder / "kubectl"
-        shutil.copy(HERE / "fake_kubectl.py", self.kubectl)
+        self.kubectl.write_text((HERE / "fake_kubectl.py").read_text().replace("/usr/bin/python3", sys.executable, 1))
         self.kubectl.chmod(0o755)
         self.kubeconfig = folder / "rke2.yaml"
         self.kubeconfig.touch()

@@ -92,7 +92,7 @@ def test_a_relay_needs_nothing_but_python(sleeper, tmp_path):
     """As Ansible runs it there: packed, by a Python that sees no installed library."""
     sleeper.wakes_at = 1
     relay = tmp_path / "python"
-    relay.write_text('#!/bin/sh\nexec /usr/bin/python3 -I -S "$@"\n')
+    relay.write_text(f'#!/bin/sh\nexec {sys.executable} -I -S "$@"\n')
     relay.chmod(0o755)
     command = [Path(sys.executable).with_name("ansible"), "localhost", "-e", f"ansible_python_interpreter={relay}"]
     done = subprocess.run(

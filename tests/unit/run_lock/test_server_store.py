@@ -109,6 +109,16 @@ def test_of_runs_that_begin_at_once_no_two_get_the_lock(three):
     assert take(stores[0])
 
 
+def test_a_server_without_flock_gives_no_lock(three, tmp_path, monkeypatch):
+    """Without flock, two runs could both take the lock."""
+    (tmp_path / "bin").mkdir()
+    (tmp_path / "bin/flock").write_text("#!/bin/sh\necho flock: not found >&2; exit 127\n")
+    (tmp_path / "bin/flock").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=":")
+    with pytest.raises(Refused, match="flock: not found"):
+        three.locked()
+
+
 def test_a_second_run_is_told_of_the_first_and_may_break_its_lock(three):
     first = three.locked(verb="upgrade")
     for check in (False, True):

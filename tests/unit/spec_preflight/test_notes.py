@@ -3,9 +3,12 @@
 
 from __future__ import annotations
 
+import os
 import socket
 import struct
+import subprocess
 import threading
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -73,11 +76,19 @@ def test_little_room_for_more_nodes():
     assert "room for 8 nodes, and 5 are declared" in note
 
 
+@pytest.mark.host
 def test_preflight_tells(tmp_path):
-    wild = NameServer("k8s.example.com", "127.0.0.77", 53)
-    try:
-        spec = changed(network__dns=["127.0.0.77"], rke2={"version": "v1.99.0+rke2r1"})
-        done = run_play(tmp_path, TOP / "playbooks/mirror.yml", "--check", **spec, slipway_release_check=False)
-    finally:
-        wild.line.close()
+    def play_in_a_network_namespace():
+        """The DNS server needs port 53. Only this thread and its children enter the namespace."""
+        os.unshare(os.CLONE_NEWNET)
+        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+        wild = NameServer("k8s.example.com", "127.0.0.77", 53)
+        try:
+            spec = changed(network__dns=["127.0.0.77"], rke2={"version": "v1.99.0+rke2r1"})
+            return run_play(tmp_path, TOP / "playbooks/mirror.yml", "--check", **spec, slipway_release_check=False)
+        finally:
+            wild.line.close()
+
+    with ThreadPoolExecutor(1) as pool:
+        done = pool.submit(play_in_a_network_namespace).result()
     assert "leads to 192.0.2.50" in done.stdout and "v1.99.0+rke2r1 is newer" in done.stdout

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import datetime
 import ipaddress
 import os
@@ -90,7 +91,8 @@ def test_the_wire_shows_an_expired_certificate_too(tmp_path):
     context.load_cert_chain(tmp_path / "api.crt")
 
     def answer(listener: socket.socket) -> None:
-        with context.wrap_socket(listener.accept()[0], server_side=True) as connection:
+        # The client may hang up as soon as it has the certificate.
+        with contextlib.suppress(OSError), context.wrap_socket(listener.accept()[0], server_side=True) as connection:
             connection.recv(1)
 
     with socket.create_server(("127.0.0.1", 0)) as listener:
