@@ -27,6 +27,7 @@ OLDEST_PYTHON = {
     "2.21": "3.12",
     "2.22": "3.13",
 }
+PRECOMPILED = ("ansible", "jinja2", "yaml", "cryptography", "requests", "urllib3", "proxmoxer", "pycdlib")
 # conda-forge package -> the executables of it that the tests use.
 PROGRAMS = {
     "shellcheck=0.11": ["shellcheck"],
@@ -86,7 +87,7 @@ def create(name: str, python_version: str, requirements: list[str]) -> Path:
         # Compiling everything would take longer than installing it. These packages are imported by every playbook run,
         # also by users who cannot write to this environment.
         site_packages = venv / "lib" / f"python{python_version}" / "site-packages"
-        packages = [site_packages / package for package in ("ansible", "jinja2", "yaml")]
+        packages = [site_packages / package for package in PRECOMPILED]
         subprocess.run([python, "-m", "compileall", "-qq", "-j0", *packages], check=True)
         (site_packages / measure.HOOK_FILE).write_text(measure.ENVIRONMENT_HOOK)
 
