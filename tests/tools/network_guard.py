@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep the calling thread, and every thread and process that it starts, from sending anything outside loopback.
+"""Keep the calling program, and every process that it starts, from sending anything outside loopback.
 
 A network namespace would be simpler, but many systems do not let unprivileged users create one. Any user may install a
-seccomp filter. Ours passes each system call that can name a destination to a supervisor thread, which lets it continue
+seccomp filter. Ours passes each system call that can name a destination to a supervisor process, which lets it continue
 or fails it with ENETUNREACH (see seccomp_unotify(2); Linux 5.5 or later). This covers every program, including ssh and
 the C library's resolver. It prevents accidents and is not a security boundary.
 
@@ -19,12 +19,12 @@ import fcntl
 import ipaddress
 import os
 import platform
-import queue
+import signal
 import socket
 import struct
 import threading
 from pathlib import Path
-from typing import NamedTuple
+from typing import NamedTuple, NoReturn
 
 
 class SystemCalls(NamedTuple):
@@ -42,13 +42,13 @@ ARCHITECTURES = {
     "x86_64": SystemCalls(0xC000003E, seccomp=317, connect=42, sendto=44, sendmsg=46, sendmmsg=307),
     "aarch64": SystemCalls(0xC00000B7, seccomp=277, connect=203, sendto=206, sendmsg=211, sendmmsg=269),
 }
-ACTIVE_VARIABLE = "SLIPWAY_NETWORK_GUARD"
+ACTIVE_VARIABLE = "SLIPWAY_NETWORK_GUARD"  # Holds the process ID of the supervisor.
 # Local services that would pass a name lookup on to the network.
 DNS_PORT = 53
 RESOLVER_SOCKETS = (b"/run/systemd/resolve/", b"/run/nscd/", b"/run/avahi-daemon/", b"/run/dbus/system_bus_socket")
 
 # From linux/prctl.h, linux/seccomp.h and linux/bpf_common.h.
-PR_SET_NO_NEW_PRIVS = 38
+PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER, PR_SET_NO_NEW_PRIVS = 1, 36, 38
 SET_MODE_FILTER, FLAG_NEW_LISTENER, FLAG_CONTINUE = 1, 8, 1
 RET_ALLOW, RET_USER_NOTIF = 0x7FFF0000, 0x7FC00000
 IOCTL_NOTIF_RECV, IOCTL_NOTIF_SEND = 0xC0502100, 0xC0182101
@@ -113,15 +113,14 @@ def is_allowed(calls: SystemCalls, pid: int, call: int, arguments: list[int]) ->
     try:
         return (
             all(is_local(address) for address in destinations(calls, pid, call, arguments))
-            or Path(f"/proc/{pid}/ns/net").readlink() != Path("/proc/thread-self/ns/net").readlink()
+            or Path(f"/proc/{pid}/ns/net").readlink() != Path("/proc/self/ns/net").readlink()
             or b"SLIPWAY_ALLOW_DOWNLOADS=1" in Path(f"/proc/{pid}/environ").read_bytes().split(b"\0")
         )
     except (OSError, ValueError, OverflowError, struct.error):
         return False  # The process has ended, may not be inspected, or has passed an invalid address.
 
 
-def supervise(calls: SystemCalls, listeners: queue.SimpleQueue[int]) -> None:
-    listener = listeners.get()
+def answer_notifications(calls: SystemCalls, listener: int) -> None:
     while True:
         # Both requests fail with ENOENT if the process was killed or interrupted in the meantime.
         with contextlib.suppress(FileNotFoundError, InterruptedError):
@@ -135,27 +134,45 @@ def supervise(calls: SystemCalls, listeners: queue.SimpleQueue[int]) -> None:
             fcntl.ioctl(listener, IOCTL_NOTIF_SEND, bytearray(response))
 
 
-def install() -> None:
-    """Guard the calling thread and its descendants until this process ends. Does nothing if they are guarded already.
+def supervise(calls: SystemCalls, listener: int, child: int) -> NoReturn:
+    """Answer notifications and reap orphans until `child` ends, then exit with its status."""
+    signal.signal(signal.SIGINT, signal.SIG_IGN)  # The terminal sends it to the child as well.
+    signal.signal(signal.SIGTERM, lambda number, _frame: os.kill(child, number))
+    threading.Thread(target=answer_notifications, args=(calls, listener), daemon=True).start()
+    while True:
+        pid, status = os.wait()
+        if pid == child:
+            code = os.waitstatus_to_exitcode(status)
+            os._exit(code if code >= 0 else 128 - code)
 
-    Raises OSError if the kernel refuses the filter.
+
+def install() -> None:
+    """Fork, and return in the guarded child; the parent supervises it. Does nothing in a process that is guarded.
+
+    Call this before starting threads. Raises OSError if the kernel refuses the filter.
     """
     if os.environ.get(ACTIVE_VARIABLE):
         return
     if platform.machine() not in ARCHITECTURES:
         raise OSError(errno.ENOSYS, f"the system call numbers of {platform.machine()} are not known")
     calls = ARCHITECTURES[platform.machine()]
-    # The supervisor starts first so that the filter does not apply to it.
-    listeners: queue.SimpleQueue[int] = queue.SimpleQueue()
-    threading.Thread(target=supervise, args=(calls, listeners), name="network guard", daemon=True).start()
-
     libc = ctypes.CDLL(None, use_errno=True)
+
+    def prctl(option: int, value: int) -> None:
+        libc.prctl(option, *map(ctypes.c_ulong, (value, 0, 0, 0)))
+
     program = filter_program(calls)
     instructions = ctypes.create_string_buffer(program)
     sock_fprog = struct.pack("HP", len(program) // 8, ctypes.addressof(instructions))
-    libc.prctl(PR_SET_NO_NEW_PRIVS, *map(ctypes.c_ulong, (1, 0, 0, 0)))
+    prctl(PR_SET_NO_NEW_PRIVS, 1)
     listener = libc.syscall(*map(ctypes.c_long, (calls.seccomp, SET_MODE_FILTER, FLAG_NEW_LISTENER)), sock_fprog)
     if listener < 0:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
-    listeners.put(listener)
-    os.environ[ACTIVE_VARIABLE] = "1"
+    # With Yama (Ubuntu's default), only an ancestor may read a process's memory, so daemons must remain descendants.
+    prctl(PR_SET_CHILD_SUBREAPER, 1)
+    child = os.fork()
+    if child:
+        supervise(calls, listener, child)
+    prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
+    os.close(listener)
+    os.environ[ACTIVE_VARIABLE] = str(os.getppid())

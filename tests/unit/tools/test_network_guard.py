@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import errno
+import os
 import socket
 import struct
 import subprocess
@@ -67,6 +68,13 @@ def test_a_subprocess_with_an_empty_environment_is_guarded():
 
 def test_a_package_installer_is_let_through():
     assert error_of_subprocess(conda.download_environment()) == errno.EINVAL
+
+
+def test_a_daemon_remains_a_descendant_of_the_supervisor():
+    script = "import os, time\nparent = os.getpid()\nif not os.fork():\n"
+    script += "    while os.getppid() == parent: time.sleep(0.01)\n    print(os.getppid())"
+    output = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True).stdout
+    assert output.strip() == os.environ[network_guard.ACTIVE_VARIABLE]
 
 
 def test_ssh_is_guarded():
