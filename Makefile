@@ -2,10 +2,13 @@
 # Run `make help` to list the targets.
 SHELL := bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down check generate test test-e2e coverage test-long bench lab-shell build docs rke2-keys release clean
+.PHONY: help try demo demo-down check generate test test-e2e coverage test-long bench lab-shell build docs rke2-keys release clean
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+
+try: ## Create the VMs of a cluster on a simulated Proxmox VE; needs no root
+	@exec tests/tools/try
 
 demo: ## Follow the getting-started guide in the lab; needs root; PLAIN=1: no ansible.cfg; REAL=1 or REAL=URL: real RKE2
 	@setpriv --pdeathsig TERM tests/lab/demo $(if $(PLAIN),--no-ansible-cfg) $(if $(REAL),--releases $(filter-out 1,$(REAL)))

@@ -13,4 +13,5 @@
 - `user` runs commands in the shell of an unprivileged user with an empty home directory.
 - `substitutions` defines what may differ from the pages: addresses, credentials and download URLs.
 - `guides` has one method for each documented step.
+- `loopback` serves a simulated Proxmox VE without root, and `tour` is `make try`.
 """

@@ -1,12 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Prepare what a user downloads: the collection and the Python packages of the README's `pip` command.
-
-`python -m tests.blackbox.artifacts` fetches the packages ahead of time, for tests that then run without a network.
-"""
+"""Prepare what a user downloads: the collection and the Python packages of the README's `pip` command."""
 
 from __future__ import annotations
 
-import datetime
 import functools
 import hashlib
 import os
@@ -19,9 +15,11 @@ import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
+import yaml
+
 from tests.blackbox.pages import README, TOP
 from tests.tools import conda, links
-from tests.tools.environments import NEWEST_PYTHON, OLDEST_PYTHON
+from tests.tools.environments import NEWEST_PYTHON, OLDEST_PYTHON, read_requirements
 
 BUILD = TOP / "build" / "blackbox"
 
@@ -58,10 +56,10 @@ def documented_packages() -> list[str]:
     return shlex.split(command, comments=True)[2:]
 
 
-def fetch_wheels(core: str | None = None, refresh: bool = False) -> tuple[Path, Path]:
+def fetch_wheels(core: str | None = None) -> tuple[Path, Path]:
     """Download the documented packages into the cache. Returns the Python that they are for, and their directory.
 
-    With `refresh`, wheels from an earlier day are downloaded again, so that a new release of ansible-core is tested.
+    The download is repeated when tests/requirements.txt changes, or when the cache is empty.
     """
     python = conda.python_prefix(OLDEST_PYTHON[core] if core else NEWEST_PYTHON) / "bin" / "python3"
     packages = documented_packages() + ([f"ansible-core=={core}.*"] if core else [])
@@ -77,20 +75,21 @@ def fetch_wheels(core: str | None = None, refresh: bool = False) -> tuple[Path, 
             version = re.findall(r"ansible-core \((.+)\)", subprocess.check_output(query, text=True))[0]
         (directory / "core-version").write_text(version)
 
-    def cached() -> Path:
-        return conda.cached_directory("wheels", [str(python), *packages], "the README's packages from PyPI", download)
-
-    wheels = cached()
-    if refresh and datetime.date.fromtimestamp((wheels / "core-version").stat().st_mtime) < datetime.date.today():
-        shutil.rmtree(wheels)
-        wheels = cached()
-    return python, wheels
+    inputs = [str(python), *packages, *read_requirements("requirements.txt")]
+    return python, conda.cached_directory("wheels", inputs, "the README's packages from PyPI", download)
 
 
 def source_files() -> list[str]:
     """Return the files that a commit of the working tree would hold, relative to the repository."""
-    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
-    names = subprocess.check_output(command, cwd=TOP, text=True).split("\0")
+    if (TOP / ".git").exists() and shutil.which("git"):
+        command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
+        names = subprocess.check_output(command, cwd=TOP, text=True).split("\0")
+    else:
+        # Without Git, as in an unpacked source archive, leave out what the collection's build leaves out.
+        ignored = yaml.safe_load((TOP / "galaxy.yml").read_text())["build_ignore"]
+        entries = [entry for entry in TOP.iterdir() if entry.name not in ignored]
+        files = [file for entry in entries for file in (entry, *entry.rglob("*")) if file.is_file()]
+        names = [str(file.relative_to(TOP)) for file in files if "__pycache__" not in file.parts]
     return sorted({name for name in names if name and os.path.lexists(TOP / name)})
 
 
@@ -135,8 +134,3 @@ def create_repository(target: Path) -> None:
             ["--work-tree=.", "commit", "--quiet", "--message=The working tree"],
         ):
             subprocess.run([*git, *arguments], cwd=source, env=environment, check=True)
-
-
-if __name__ == "__main__":
-    for release in sys.argv[1:] or [None]:
-        fetch_wheels(release, refresh=True)

@@ -209,7 +209,7 @@ class ExistingHostsGuide(Guide):
 
 
 def apply_diff(text: str, diff: str) -> str:
-    """Apply a diff without hunk headers, as a reader would. Raises ValueError if one of its lines is not in the text."""
+    """Apply a diff without hunk headers, as a reader would. Raises ValueError if it does not fit the text."""
     lines = text.splitlines()
     position = 0
     for change in diff.splitlines():

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Everything that the Proxmox VE guide needs until the VMs exist, on loopback and without root."""
+"""Everything that the Proxmox VE guide needs until the VMs exist, on loopback and without root.
+
+The playbooks probe the example's addresses, so the caller must install tests/tools/network_guard.py.
+"""
 
 from __future__ import annotations
 
@@ -14,13 +17,6 @@ from tests.lab.pve.scenarios import ROOT_PASSWORD
 from tests.lab.pve.server import Simulator
 
 RELEASE = "v1.34.3+rke2r1"
-# The playbooks check that the declared addresses are unused. These addresses keep those probes on this machine.
-ADDRESSES = {
-    "slipway_network.cidr": "127.0.2.0/24",
-    "slipway_network.gateway": "127.0.2.1",
-    "slipway_endpoint.vip": "127.0.2.10",
-    "slipway_endpoint.dns": None,
-}
 
 
 @dataclass(frozen=True)
@@ -42,6 +38,4 @@ def fresh_proxmox() -> Iterator[Loopback]:
         images.files["/v1-release/channels/stable"] = RELEASE.encode()
         images.files[f"/rke2/releases/download/{RELEASE}/sha256sum-amd64.txt"] = checksums.encode()
         access = ProxmoxAccess(f"{simulator.host}:{simulator.port}", Path(simulator.ca_path), ROOT_PASSWORD)
-        yield Loopback(
-            simulator, images, access, {**ADDRESSES, **download_urls(releases=images.url, images=images.url)}
-        )
+        yield Loopback(simulator, images, access, download_urls(releases=images.url, images=images.url))

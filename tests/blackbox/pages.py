@@ -61,7 +61,7 @@ class Page:
         blocks = [block for block in self.blocks if (block.heading, block.language) == (heading, language)]
         if index >= len(blocks):
             raise LookupError(
-                f"{self.path} has {len(blocks)} {language} blocks under the heading {heading!r}; expected {index + 1}.\n"
+                f"{self.path} has {len(blocks)} {language} blocks under {heading!r}; expected {index + 1}.\n"
                 "Hint: after changing the page, update tests/blackbox/guides.py."
             )
         return blocks[index]

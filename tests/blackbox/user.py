@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import codecs
 import contextlib
+import functools
 import os
 import secrets
 import select
@@ -14,6 +15,7 @@ import signal
 import subprocess
 import tempfile
 import time
+import warnings
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -26,6 +28,7 @@ from tests.blackbox.artifacts import Artifacts
 
 UID = 61000
 SYSTEM_PATH = ("/usr/local/bin", "/usr/bin", "/bin")
+UNSHARE = ("unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc")
 DEFAULT_TIMEOUT = 1800.0
 INTERRUPT_TIMEOUT = 10.0
 
@@ -53,7 +56,8 @@ class User:
     """Runs commands in one bash, so that `cd`, `export` and `. activate` carry over.
 
     If the caller is root, bash runs as the user `newuser`, in mount and PID namespaces of its own. The host's
-    /etc/passwd is not changed, and closing the session ends all of its processes.
+    /etc/passwd is not changed, and closing the session ends all of its processes. Where root may not create
+    namespaces, bash stays root and a warning says so.
 
     Args:
         artifacts: Provides `python3`, and the wheels that pip finds instead of PyPI.
@@ -213,10 +217,10 @@ class User:
 
     def _start(self) -> subprocess.Popen[bytes]:
         command = ["bash", "--noprofile", "--norc"]
-        if os.geteuid() == 0:
+        if _can_isolate():
             scratch = self._temporary / "mounts"
             scratch.mkdir(exist_ok=True)
-            command = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
+            command = [*UNSHARE]
             command += [str(Path(__file__).with_name("become_user")), str(UID), str(self.home), str(scratch)]
             command += sorted(str(directory.resolve()) for directory in self._readable)
         if self._network:
@@ -281,7 +285,20 @@ class User:
                 log.write(text)
 
 
+@functools.cache
+def _can_isolate() -> bool:
+    """Return whether this process is root and may create namespaces, which root in a container often may not."""
+    if os.geteuid() != 0:
+        return False
+    if shutil.which("unshare") and shutil.which("setpriv"):
+        probe = subprocess.run([*UNSHARE, "true"], capture_output=True, check=False)
+        if probe.returncode == 0:
+            return True
+    warnings.warn("Cannot create a mount namespace, so the documented commands run as root.", stacklevel=1)
+    return False
+
+
 def _can_switch_user() -> bool:
-    """Return whether this process is root, and its user namespace has a mapping for UID."""
+    """Return whether the shell runs as UID on the host, which needs a mapping for UID in this user namespace."""
     ranges = [[int(number) for number in line.split()] for line in Path("/proc/self/uid_map").read_text().splitlines()]
-    return os.geteuid() == 0 and any(first <= UID < first + count for first, _, count in ranges)
+    return _can_isolate() and any(first <= UID < first + count for first, _, count in ranges)

@@ -9,6 +9,7 @@ A VM with an empty disk does not boot.
 from __future__ import annotations
 
 import base64
+import email
 import hashlib
 import ipaddress
 import re
@@ -159,11 +160,11 @@ class NullMachines:
         return {
             "id": "debian",
             "name": "Debian GNU/Linux",
-            "pretty-name": "Debian GNU/Linux 12 (bookworm)",
-            "version": "12 (bookworm)",
-            "version-id": "12",
+            "pretty-name": "Debian GNU/Linux 13 (trixie)",
+            "version": "13 (trixie)",
+            "version-id": "13",
             "machine": "x86_64",
-            "kernel-release": "6.1.0-41-amd64",
+            "kernel-release": "6.12.57+deb13-cloud-amd64",
             "kernel-version": "#1 SMP",
         }
 
@@ -277,8 +278,12 @@ def _installs_agent(spec: MachineSpec) -> bool:
     """Return whether the VM's cloud-init data installs the guest agent's package."""
     files = spec.seed or spec.cloud_init
     for name in ("user-data", "vendor-data"):
-        text = files.get(name, "")
-        if text.startswith("#cloud-config") and "qemu-guest-agent" in (yaml.safe_load(text) or {}).get("packages", []):
+        data = files.get(name, "")
+        parts = [data]
+        if data.startswith("Content-Type: multipart/"):
+            parts = [part.get_payload(decode=True).decode() for part in email.message_from_string(data).get_payload()]
+        configs = [yaml.safe_load(part) or {} for part in parts if part.startswith("#cloud-config")]
+        if any("qemu-guest-agent" in config.get("packages", []) for config in configs):
             return True
     return False
 
