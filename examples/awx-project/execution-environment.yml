@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The image that jobs run in: ansible-builder build --tag registry.example.com/slipway-ee:1
-# What the collection needs of Python and of the system is told by the collection itself.
+# It installs the collection from slipway-cluster.tar.gz in this directory; see docs/awx.md.
+# The collection declares the Python and system packages that it needs.
 ---
 version: 3
 images:
@@ -19,5 +20,8 @@ dependencies:
   # Not in collections/requirements.yml: from there AWX would fetch it again before each job, in whatever version there is.
   galaxy:
     collections:
-      - name: slipway.cluster
-        version: ">=0.1.0"
+      - name: tarballs/slipway-cluster.tar.gz
+        type: file
+additional_build_files:
+  - src: slipway-cluster.tar.gz
+    dest: tarballs

@@ -71,6 +71,8 @@ def write_sources() -> None:
     """Only what has changed, since Sphinx reads again what is newer than its result."""
     (SOURCE / "reference").mkdir(parents=True, exist_ok=True)
     texts = {page: replace_links((TOP / path).read_text(), path, site_link) for path, page in pages().items()}
+    # docs/README.md cannot link to this page, because the installed collection has no tests/ directory.
+    texts["guides.md"] += "- [The lab](lab.md): what is real in the tests, and what is simulated\n"
     texts["index.md"] += contents(texts["guides.md"])
     for old in SOURCE.glob("*.md"):
         if old.name not in texts:

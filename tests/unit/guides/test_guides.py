@@ -103,6 +103,23 @@ def test_links_lead_somewhere(name):
             assert ((TOP / name).parent / link.split("#")[0]).exists(), link
 
 
+def test_shipped_pages_link_only_to_shipped_files():
+    """An installation from a clone copies the pages as they are."""
+    ignored = yaml.safe_load((TOP / "galaxy.yml").read_text())["build_ignore"]
+    pages = [page for pattern in ("*.md", "docs/*.md", "roles/*/*.md") for page in TOP.glob(pattern)]
+    for page in pages:
+        for link in links.RELATIVE.finditer(page.read_text()):
+            target = Path(os.path.normpath(page.parent / link[1])).relative_to(TOP)
+            assert not any(target.is_relative_to(path) for path in ignored), f"{page.name} links to {target}"
+
+
+def test_the_guide_states_the_size_of_the_example():
+    classes = EXAMPLE["slipway_classes"].values()
+    memory = sum(host_class["count"] * host_class["memory"] for host_class in classes) // 1024
+    disk = sum(host_class["count"] * host_class["disk"] for host_class in classes)
+    assert f"{memory} GiB of memory and {disk} GiB of disk" in TEXTS["docs/first_cluster.md"]
+
+
 def test_packaged_links_work_outside_of_the_repository(tmp_path):
     """Galaxy shows the README alone, and the tarball has no folder tests/."""
     (tmp_path / "docs").mkdir()
@@ -136,7 +153,7 @@ for _text in TEXTS.values():
 @guides
 def test_variables_in_examples_are_accepted(name):
     for example in examples(TEXTS[name]):
-        if isinstance(example, list) or "plugin" in example:
+        if isinstance(example, list) or "plugin" in example or "collections" in example:
             continue
         if "all" in example:  # an inventory
             assert example == yaml.safe_load((TOP / "examples/existing/inventory.yml").read_text())
