@@ -20,7 +20,9 @@ from tests.unit.spec_check.example import SPEC
 
 TOP = Path(__file__).resolve().parents[3]
 BIN = Path(sys.executable).parent
-every_release = pytest.mark.parametrize("simulator", ["8.4", "9.1", "9.2"], indirect=True)
+every_release = pytest.mark.parametrize(
+    "simulator", ["8.4", pytest.param("9.1", marks=pytest.mark.long), "9.2"], indirect=True
+)
 newest = pytest.mark.parametrize("simulator", ["9.2"], indirect=True)
 
 

@@ -8,6 +8,7 @@ import importlib
 import io
 import json
 import time
+import threading
 import typing as t
 from unittest import mock
 
@@ -34,6 +35,13 @@ ADMIN = {
     "api_token_secret": "5e1f0000-0000-4000-8000-00000000ad01",
 }
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ3l8i7c0mCkBYmJcFq5h8X0w3m0T7x1c2v3b4n5m6q7 admin@example.com"
+
+
+def without_signal_handlers_in_threads() -> t.ContextManager[t.Any]:
+    """Let a fault run a module in the simulator's thread. Since 2.22, AnsibleModule installs a handler for SIGUSR1."""
+    if threading.current_thread() is threading.main_thread():
+        return contextlib.nullcontext()
+    return mock.patch("signal.signal")
 
 
 class Result(dict):
@@ -68,6 +76,7 @@ class Lab:
         said: list[str] = []
         with (
             patch_module_args(arguments),
+            without_signal_handlers_in_threads(),
             mock.patch.object(AnsibleModule, "warn", lambda _self, text, **_kwargs: said.append(text)),
             contextlib.redirect_stdout(out),
             contextlib.suppress(SystemExit),
