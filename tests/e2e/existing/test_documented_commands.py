@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import shutil
 from collections.abc import Iterator
 
 import pytest
@@ -16,26 +17,26 @@ pytestmark = pytest.mark.lab
 SERVERS = ["mini1", "mini2", "mini3"]
 
 
-@pytest.fixture(params=["rke2", "k3s"])
+# test_existing.py runs k3s with the newest ansible-core.
+@pytest.fixture(params=[("rke2", None), ("k3s", "2.16")], ids=["rke2-newest-core", "k3s-oldest-core"])
 def guide(request: pytest.FixtureRequest) -> Iterator[ExistingHostsGuide]:
     """The guide, with the collection installed, the inventory saved and its four hosts running."""
-    lab, distribution = Lab(), request.param
+    lab, (distribution, core) = Lab(), request.param
     log = fresh_folder(TOP / f"build/test/documented-{distribution}") / "commands.log"
     urls = download_urls(releases=new_user.RELEASES_URL, distribution=distribution)
-    with new_user.create(lab, log) as user:
+    with new_user.create(lab, log, core) as user:
         guide = ExistingHostsGuide(user, {"ansible_user": "admin", **urls}, distribution)
         try:
             for name, address in guide.hosts.items():
                 lab.call("direct", name, "--address", address, quiet=True)
             host_key = "cat /etc/ssh/ssh_host_ed25519_key.pub"
             user.trust_hosts({address: lab.on(name, host_key) for name, address in guide.hosts.items()})
-            # The user's home directory outlasts this fixture.
-            if not (user.home / "slipway").exists():
-                guide.install()
+            guide.install()
             guide.declare()
             yield guide
         finally:
             lab.call("direct-rm", *guide.hosts, quiet=True)
+            shutil.rmtree(user.home)
 
 
 def test_build_shrink_and_destroy_a_cluster(guide: ExistingHostsGuide) -> None:

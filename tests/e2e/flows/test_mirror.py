@@ -12,10 +12,11 @@ from tests.e2e.flows.test_flows import ended_well
 from tests.lab.cluster import OLD, TOP, Lab
 from tests.lab.kubernetes import extras
 from tests.lab.machines.daemons import Daemon
-from tests.lab.machines.instance import Instance
+from tests.lab.machines.instance import IMAGES_URL, Instance
+from tests.lab.pve.images import DIRECTORY, IMAGE_PATH
 from tests.lab.rke2 import upstream
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = pytest.mark.lab
 
 ADDRESS = "192.0.2.90"
 NODES = ("home-server1", "home-agent1")
@@ -58,14 +59,35 @@ def prepare_store(lab: Lab) -> tuple[str, str]:
     return "-i", str(inventory)
 
 
-def test_a_cluster_from_a_mirror_alone(lab):
+def upstream_variables(lab: Lab) -> dict[str, object]:
+    """Return variables that name the lab's servers as the original source of every download."""
     name = lab.distribution
     urls = {key: lab.variables()[f"slipway_{name}"][key] for key in ("artifact_url", "channel_url")}
     home, architectures = urls["artifact_url"].partition(f"/{name}/")[0], {"rke2": ["amd64"], "k3s": ["arm64", "amd64"]}
-    given = {
+    image = {"url": f"{IMAGES_URL}{IMAGE_PATH}", "checksum_url": f"{IMAGES_URL}{DIRECTORY}/SHA512SUMS"}
+    return {
         f"slipway_{name}": {"channel": "stable", "architectures": architectures[name], **urls},
         "slipway_kured": {"chart_url": f"{home}{upstream.CHART}"},
+        "slipway_images": {"debian13": image},
     }
+
+
+@pytest.mark.parametrize("lab", ["rke2"], indirect=True)
+def test_preflight_accepts_a_filled_mirror_and_notices_a_missing_archive(lab):
+    variables = ("-e", json.dumps(upstream_variables(lab)))
+    ended_well(lab.play("playbooks/mirror.yml", *variables, *prepare_store(lab)))
+    preflight = ("playbooks/preflight.yml", *variables, "-e", f"slipway_mirror=http://{ADDRESS}:8080")
+    ended_well(lab.play(*preflight))
+
+    lab.on("mirror", f"sudo find / -xdev -name {BUSYBOX} -delete")
+    refused = lab.play(*preflight)
+    assert refused.code != 0
+    assert BUSYBOX in refused.output
+
+
+@pytest.mark.long
+def test_a_cluster_from_a_mirror_alone(lab):
+    name, given = lab.distribution, upstream_variables(lab)
 
     def run(verb: str, *arguments: str, **more: object):
         return ended_well(lab.play(f"playbooks/{verb}.yml", "-e", json.dumps({**given, **more}), *arguments))
@@ -97,6 +119,7 @@ def test_a_cluster_from_a_mirror_alone(lab):
     assert [node["ready"] for node in lab.nodes()] == [True] * 3
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("lab", ["rke2"], indirect=True)
 def test_addons_come_from_a_mirror_to_a_cluster_that_runs(lab):
     extras.build("metallb", "local-path")
