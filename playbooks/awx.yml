@@ -6,8 +6,8 @@
 #   -e awx_renew_secrets=true    after a token or a key has changed
 ---
 - name: Set up AWX
-  # Loads our filters once for all workers; see phases/begin.yml.
-  hosts: "{{ ['localhost'] | slipway.cluster.natural_sort }}"
+  # See phases/begin.yml.
+  hosts: "{{ query('slipway.cluster.run_scope', 'enter', 'awx') | slipway.cluster.natural_sort }}"
   gather_facts: false
   module_defaults:
     slipway.cluster.awx_objects: "{{ awx_api | default({}) }}"
@@ -30,3 +30,6 @@
       slipway.cluster.run_step:
         name: write_report
         report: "{{ awx_result | combine({'verb': 'awx', 'check_mode': ansible_check_mode}) }}"
+
+- name: Restore --limit
+  ansible.builtin.import_playbook: phases/restore_limit.yml

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Reboot the hosts now, one after the other, nodes emptied first. Killed and run again, it goes on with those that have not been
 # rebooted yet.
-#   -e slipway_limit=rke2_agent      only these
+#   --limit rke2_agent               only these
 #   -e slipway_only_needed=true      only those that ask for a reboot
 #   -e slipway_max_reboots=3         refuse when it would be more hosts
 ---

@@ -4,8 +4,8 @@
 #   -e pxe_server_state=absent                                           take it all away again
 ---
 - name: See what clusters have declared
-  # Loads our filters once for all workers; see phases/begin.yml.
-  hosts: "{{ ['localhost'] | slipway.cluster.natural_sort }}"
+  # See phases/begin.yml.
+  hosts: "{{ query('slipway.cluster.run_scope', 'enter', 'setup_control_server') | slipway.cluster.natural_sort }}"
   gather_facts: false
   tasks:
     - name: See which addresses are taken, and where packages come from
@@ -36,17 +36,20 @@
     slipway__report:
       verb: setup_control_server
       check_mode: "{{ ansible_check_mode }}"
-      server: "{{ boot_server }}"
-      state: "{{ hostvars[boot_server].pxe_server_state | default('present') }}"
+      server: "{{ slipway__servers[0] }}"
+      state: "{{ hostvars[slipway__servers[0]].pxe_server_state | default('present') }}"
   tasks:
     - name: Say what is there and what comes next
       ansible.builtin.debug:
         msg: >-
           {{ 'Check mode: nothing was changed.' if ansible_check_mode
-             else boot_server ~ ' is no boot server any more.' if slipway__report.state == 'absent'
-             else boot_server ~ ' is a boot server. Next: declare hosts with boot: pxe in slipway_hosts, and run site.' }}
+             else slipway__report.server ~ ' is no boot server any more.' if slipway__report.state == 'absent'
+             else slipway__report.server ~ ' is a boot server. Next: declare hosts with boot: pxe in slipway_hosts, and run site.' }}
 
     - name: Write the report
       slipway.cluster.run_step:
         name: write_report
         report: "{{ slipway__report }}"
+
+- name: Restore --limit
+  ansible.builtin.import_playbook: phases/restore_limit.yml

@@ -5,8 +5,8 @@
 #   -e proxmox_host_state=absent                            take away what was made
 ---
 - name: Prepare Proxmox VE
-  # Loads our filters once for all workers; see phases/begin.yml.
-  hosts: "{{ ['localhost'] | slipway.cluster.natural_sort }}"
+  # See phases/begin.yml.
+  hosts: "{{ query('slipway.cluster.run_scope', 'enter', 'setup_proxmox') | slipway.cluster.natural_sort }}"
   gather_facts: false
   vars:
     slipway__credentials: [api_user, api_password, api_token_id, api_token_secret]
@@ -36,3 +36,6 @@
       slipway.cluster.run_step:
         name: write_report
         report: "{{ proxmox_host_result | combine({'verb': 'setup_proxmox', 'check_mode': ansible_check_mode}) }}"
+
+- name: Restore --limit
+  ansible.builtin.import_playbook: phases/restore_limit.yml

@@ -3,8 +3,8 @@
 - name: Join the agents, in batches
   hosts: "{{ 'rke2_agent:&slipway_targets' }}"
   gather_facts: false
-  serial: "{{ hostvars['localhost'].slipway__run.batches.join if hostvars is defined else 1 }}"
-  max_fail_percentage: "{{ hostvars['localhost'].slipway__run.batches.max_fail_percentage if hostvars is defined else 0 }}"
+  serial: "{{ hostvars['localhost'].slipway__run.batches.join | default(1) }}"
+  max_fail_percentage: "{{ hostvars['localhost'].slipway__run.batches.max_fail_percentage | default(0) }}"
   tasks:
     - name: Begin the phase
       slipway.cluster.run_step: {name: phase, phase: agents}

@@ -2,9 +2,10 @@
 # Check the variables, take the run lock, and learn which hosts the cluster has.
 ---
 - name: Begin
-  # By a filter of ours, so that Ansible's main process loads them all. Its workers inherit them then; else each would load
-  # them again for every task, which takes longer than most tasks.
-  hosts: "{{ ['localhost'] | slipway.cluster.natural_sort }}"
+  # This is localhost. Ansible evaluates the keyword in its main process, even if --limit or --tags exclude every task. The
+  # lookup checks those options, lifts --limit until restore_limit.yml, and gives localhost the cluster variables of the groups.
+  # The filter makes the main process load all our filters, so that the workers inherit them instead of loading them per task.
+  hosts: "{{ query('slipway.cluster.run_scope', 'enter', slipway__verb) | slipway.cluster.natural_sort }}"
   gather_facts: false
   tasks:
     - name: Check the variables, take the run lock, and list the cluster's hosts

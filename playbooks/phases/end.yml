@@ -28,3 +28,6 @@
       ansible.builtin.fail:
         msg: "{{ slipway__run.failure }}"
       when: slipway__run.failure | length > 0
+
+- name: Restore --limit
+  ansible.builtin.import_playbook: restore_limit.yml

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Pool
-  hosts: "{{ ['localhost'] | slipway.cluster.natural_sort }}" # see begin.yml
+  hosts: "{{ query('slipway.cluster.run_scope', 'enter', slipway__verb) | slipway.cluster.natural_sort }}" # see begin.yml
   gather_facts: false
   tasks:
     - name: Check the variables
@@ -28,3 +28,6 @@
       slipway.cluster.run_step:
         name: write_report
         report: {verb: "{{ slipway__verb }}", check_mode: "{{ ansible_check_mode }}", machines: "{{ pool_result.machines }}"}
+
+- name: Restore --limit
+  ansible.builtin.import_playbook: restore_limit.yml

@@ -5,7 +5,7 @@
 - name: Bring them back
   hosts: "{{ 'slipway_steps:!localhost' }}"
   gather_facts: false
-  serial: "{{ hostvars['localhost'].slipway__run.batches.repair if hostvars is defined else 1 }}"
+  serial: "{{ hostvars['localhost'].slipway__run.batches.repair | default(1) }}"
   module_defaults:
     group/slipway.cluster.proxmox: "{{ slipway_proxmox_api | default({}) }}"
   tasks:

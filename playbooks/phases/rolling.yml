@@ -65,7 +65,7 @@
   hosts: "{{ 'slipway_steps:!loadbalancer:!localhost' }}"
   gather_facts: false
   # Servers stand first in the group: one by one, then all others in batches.
-  serial: "{{ hostvars['localhost'].slipway__run.batches.steps if hostvars is defined else 1 }}"
+  serial: "{{ hostvars['localhost'].slipway__run.batches.steps | default(1) }}"
   max_fail_percentage: 0
   module_defaults: *api
   tasks:

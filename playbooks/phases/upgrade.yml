@@ -73,7 +73,7 @@
 - name: Upgrade the agents, in batches
   hosts: "{{ 'slipway_steps:&rke2_agent' }}"
   gather_facts: false
-  serial: "{{ hostvars['localhost'].slipway__run.batches.rolling if hostvars is defined else 1 }}"
+  serial: "{{ hostvars['localhost'].slipway__run.batches.rolling | default(1) }}"
   max_fail_percentage: 0
   tasks:
     - name: Begin the phase

@@ -14,9 +14,11 @@ from ..module_utils._awx.client import AwxError
 from ..module_utils._awx.settings import Settings
 from ..module_utils._common.values import errors_text
 from ..plugin_utils import role_options
+from ..plugin_utils.failures import reports_failures
 
 
 class ActionModule(ActionBase):
+    @reports_failures
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
         args = dict(self._task.args)

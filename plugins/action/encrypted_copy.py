@@ -17,6 +17,7 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils._common import age as _seal
 from ..module_utils._common.options import argument_spec, items, option
+from ..plugin_utils.failures import reports_failures
 
 OPTIONS = {
     "direction": option("Which way.", choices=["fetch", "send"], required=True),
@@ -86,6 +87,7 @@ class ActionModule(ActionBase):
     _requires_connection = True
     TRANSFERS_FILES = False
 
+    @reports_failures
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
         _checked, options = self.validate_argument_spec(

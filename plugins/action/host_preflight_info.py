@@ -9,8 +9,11 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.failures import reports_failures
+
 
 class ActionModule(ActionBase):
+    @reports_failures
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
         before = time.time()

@@ -13,6 +13,7 @@ from ansible.plugins.action import ActionBase
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from ..module_utils._cluster import loadbalancer
+from ..plugin_utils.failures import reports_failures
 from ..plugin_utils.role_options import role_options
 
 
@@ -34,6 +35,7 @@ def renderer(folder: str) -> Callable[[str, Mapping[str, Any]], str]:
 
 
 class ActionModule(ActionBase):
+    @reports_failures
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
         self.variables, role = task_vars, task_vars["role_name"]

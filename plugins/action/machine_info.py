@@ -9,10 +9,12 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.failures import reports_failures
 from ..plugin_utils.relay import start_relay
 
 
 class ActionModule(ActionBase):
+    @reports_failures
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = {**super().run(tmp, task_vars), **self._execute_module(task_vars=task_vars)}
         relay = self._task.args.get("relay")

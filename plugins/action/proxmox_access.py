@@ -17,6 +17,7 @@ from ..module_utils._cluster.spec.normal import normalise
 from ..module_utils._common.values import errors_text, plain, problem
 from ..module_utils._proxmox.api.privileges import needs_of
 from ..plugin_utils import role_options
+from ..plugin_utils.failures import reports_failures
 
 LISTS = ("storages", "image_storages", "bridges", "nodes")
 SAME = ("state", "user", "regenerate", "download", "node_status", "delete_images", "snapshots")
@@ -28,6 +29,7 @@ def _resolved(file: str) -> str | None:
 
 
 class ActionModule(ActionBase):
+    @reports_failures
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
         self.variables = task_vars

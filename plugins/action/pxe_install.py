@@ -18,6 +18,7 @@ from ..module_utils._common.options import argument_spec, flag, items, option
 from ..module_utils._common.progress import Progress
 from ..module_utils._netboot.installation import Installation, InstallError
 from ..module_utils._netboot.machines import bare_metal_results
+from ..plugin_utils.failures import reports_failures
 
 OPTIONS = {
     "stage": option(
@@ -48,6 +49,7 @@ class ActionModule(ActionBase):
     _supports_check_mode = True
     _requires_connection = True
 
+    @reports_failures
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
         _unused, options = self.validate_argument_spec(argument_spec(OPTIONS))

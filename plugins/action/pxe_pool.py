@@ -11,10 +11,12 @@ from ansible.plugins.action import ActionBase
 from ..module_utils._cluster.spec.normal import normalise
 from ..module_utils._common.values import plain
 from ..module_utils._netboot.installation import InstallError
+from ..plugin_utils.failures import reports_failures
 from . import pxe_install
 
 
 class ActionModule(pxe_install.ActionModule):
+    @reports_failures
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = ActionBase.run(self, tmp, task_vars)
         self.variables, options = task_vars or {}, dict(self._task.args)

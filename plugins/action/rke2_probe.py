@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 from ansible.plugins.action import ActionBase
 
 from ..module_utils._node.member import Clock
+from ..plugin_utils.failures import reports_failures
 
 SECONDS = 60
 
@@ -33,6 +34,7 @@ def _fetch_page(url: str, nodes: list[str]) -> str:
 
 
 class ActionModule(ActionBase):
+    @reports_failures
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = {**super().run(tmp, task_vars), **self._execute_module(task_vars=task_vars)}
         if not result.get("url"):

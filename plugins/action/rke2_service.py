@@ -11,9 +11,11 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils._common.values import plain
 from ..module_utils._node import configuration, service
+from ..plugin_utils.failures import reports_failures
 
 
 class ActionModule(ActionBase):
+    @reports_failures
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
         args = dict(self._task.args)

@@ -6,9 +6,11 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
+from jinja2 import UndefinedError
 
-from ..module_utils._common.errors import SlipwayError, system_words
 from ..plugin_utils import (
     backup,
     bake,
@@ -25,7 +27,8 @@ from ..plugin_utils import (
     verbs,
     view,
 )
-from ..plugin_utils.run import ModuleFailed, Refusal, Run, note_phase
+from ..plugin_utils.failures import failure_message, reports_failures
+from ..plugin_utils.run import Run, note_phase
 
 # Each function that is defined there may be a step, by its own name. It changes the state of the run, which the task
 # registers as slipway__run.
@@ -39,11 +42,20 @@ STEPS = {
 ASIDE = {"phase": note_phase, "add_host": connect.add_host, "learn_host_keys": connect.learn_host_keys}
 
 
+def _abort(run: Run) -> None:
+    """Release the lock and remove the temporary files. A failure to do so must not hide the original error."""
+    try:
+        run.close()
+    except Exception as error:
+        Display().warning(f"The run lock could not be released and will expire: {error}")
+
+
 class ActionModule(ActionBase):
     BYPASS_HOST_LOOP = True
     _requires_connection = False
     _supports_check_mode = True
 
+    @reports_failures
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
         options = dict(self._task.args)
@@ -61,10 +73,13 @@ class ActionModule(ActionBase):
             STEPS[name](run, **options)
             if "verb" in run.state:
                 run.state.update(view.for_plays(run))
-        except (Refusal, ModuleFailed, SlipwayError, OSError) as error:
-            run.close()
-            words = f"{system_words(error)}." if isinstance(error, OSError) else str(error)
-            return {**result, "changed": run.changed, "failed": True, "msg": words}
+        except (AnsibleError, UndefinedError):
+            _abort(run)
+            raise
+        except Exception as error:
+            message = failure_message(error, self, run.vars)
+            _abort(run)
+            return {**result, "changed": run.changed, "failed": True, "msg": message}
         result.update(run.state, changed=run.changed, failed=False, _ansible_verbose_override=True)
         more = {"begun_phase": run.begun_phase, "diff": run.diffs, "warnings": run.warnings}
         return {**result, **{key: value for key, value in more.items() if value}}

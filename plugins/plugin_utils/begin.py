@@ -4,9 +4,7 @@
 from __future__ import annotations
 
 import json
-import os
 import re
-import tempfile
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -35,10 +33,12 @@ from ..module_utils._common.values import SpecError, as_bool, errors_text, names
 from ..module_utils._netboot.machines import entries_without_vm
 from ..module_utils._node.claim import FOLDER
 from ..module_utils._proxmox.api.privileges import needs_of
+from . import limit
 from .addons import addon_errors
 from .backup import choose_restored, prepare_backup
 from .dns import wildcard_address
 from .inventory import list_machines, note_looks, tell_machines
+from .invocation import NO_HOSTS
 from .mirror import plan_mirror
 from .run import ModuleFailed, Refusal, Run, note_phase, refuse
 
@@ -52,8 +52,8 @@ def begin(run: Run, verb: str) -> None:
     run.state = {
         "verb": verb,
         "prepares": verb in PREPARATIONS,
-        "command": _command(run),
-        "folder": tempfile.mkdtemp(prefix="slipway."),
+        "command": run.variable("slipway__command"),
+        "folder": run.variable("slipway__directory"),
         "nonce": "",
         "record": {},
         BAKED: {},
@@ -66,6 +66,7 @@ def begin(run: Run, verb: str) -> None:
     }
     note_phase(run, "begin")
     list_machines(run)
+    _limit_existing_hosts(run)
     refuse(inventory_refusal(verb, run.spec))
     run.state["offline"] = VERBS[verb].works_offline and run.has_proxmox and _inventory_file(run) is not None
     if run.state["inventory"] and VERBS[verb].asks_proxmox:
@@ -107,15 +108,6 @@ def _refuse_settings(run: Run) -> None:
         )
 
 
-def _command(run: Run) -> str:
-    """How this run was called, up to the verb: with the inventory, unless that is Ansible's own choice."""
-    usual = C.config.get_config_value("DEFAULT_HOST_LIST")
-    sources = [str(each) for each in run.vars.get("ansible_inventory_sources") or [] if str(each) not in usual]
-    here = os.environ.get("PWD") or "."
-    given = [f" -i {each if each.endswith(',') else os.path.relpath(each, here)}" for each in sources]
-    return f"ansible-playbook{''.join(given)} slipway.cluster"
-
-
 def _inventory_file(run: Run) -> Path | None:
     """The file that `provision` has written, if the user names one that is there."""
     name = run.spec["inventory_file"]
@@ -129,8 +121,8 @@ def _check(run: Run, kind: Verb) -> dict[str, Any]:
     Everything is looked at before anything is said: a user with three mistakes hears of three.
     """
     spec, verb = run.spec, run.state["verb"]
-    wishes, limit = requested_hosts(verb, spec), str(run.variable("ansible_limit", ""))
-    static = spec_errors(run.variables, limit=limit, extra=wishes)
+    wishes = requested_hosts(verb, spec)
+    static = spec_errors(run.variables, extra=wishes)
     refuse("" if static else request_refusal(verb, spec))
     online = kind.asks_proxmox and not run.state["offline"]
     machines = run.state["inventory"]
@@ -163,7 +155,7 @@ def _check(run: Run, kind: Verb) -> dict[str, Any]:
             plan = _first_plan(spec, existing, proxmox["used_vmids"], extra, proxmox["nodes"])
     release = _find_release(run, kind, static)
     version = release.get("version", "")
-    errors = spec_errors(run.variables, rke2=version, limit=limit, extra=wishes, existing=existing)
+    errors = spec_errors(run.variables, rke2=version, extra=wishes, existing=existing)
     # When not even the list was to be had, that is what is wrong with Proxmox VE.
     errors += unfit + reworded(facts_errors(spec, proxmox if "vms" in listed else listed, release, plan), spec)
     errors += addon_errors(run) if kind.addons and not static else []
@@ -343,12 +335,45 @@ def plan_hosts(run: Run) -> None:
         profiles = run.boot_answer.get("profiles")
         profiles = profiles and usable_profiles(spec, profiles, run.state[BAKED])
         _refuse_begun(run, errors_text(plan_errors(run.hosts, spec, profiles)) if kind.builds else "")
+    _limit_cluster_hosts(run)
     run.state["was_joined"] = planned.was_joined(run.hosts, run.state["existing"])
-    choice = kind.choose(run.hosts, run.state["existing"], spec)
+    choice = kind.choose(run.hosts, run.state["existing"], run.spec)
     _refuse_begun(run, choice.refusal)
     run.state["chosen"] = choice.names
     if verb == "add_host":
         run.state["making"] = choice.names
+
+
+def _limit_existing_hosts(run: Run) -> None:
+    """Apply the limits before the VMs are known. An existing host that they exclude may be unreachable."""
+    limits = run.variable("slipway__limits", [])
+    if not limits or not run.state["inventory"]:
+        return
+    hosts = [
+        {"name": name, "role": host["role"], "class": f"inventory_{host['role']}", "state": ""}
+        for name, host in run.state["inventory"].items()
+    ]
+    selected = limit.matching_hosts(limits, _limit_groups(run, hosts), list(run.state["inventory"]))
+    # An empty list would mean that there is no limit.
+    run.learn(limit=selected or [NO_HOSTS])
+
+
+def _limit_cluster_hosts(run: Run) -> None:
+    """Apply the limits to all hosts of the cluster. The selection stays the same when the hosts are planned again."""
+    limits = run.variable("slipway__limits", [])
+    if not limits or run.state.get("is_limit_final"):
+        return
+    names = [host["name"] for host in run.hosts]
+    try:
+        selected = limit.select_hosts(limits, _limit_groups(run, run.hosts), names, f"the cluster {run.cluster}")
+    except SlipwayError as error:
+        _refuse_begun(run, str(error))
+    else:
+        run.learn(limit=[] if selected == names else selected, is_limit_final=True)
+
+
+def _limit_groups(run: Run, hosts: list[dict[str, Any]]) -> limit.Groups:
+    return limit.with_cluster_hosts(run.groups, run.variable("slipway__parent_groups"), hosts, run.cluster)
 
 
 def prepare(run: Run) -> None:

@@ -24,7 +24,7 @@ from ..module_utils._cluster.hosts import (
     machine_groups,
 )
 from ..module_utils._cluster.rke2_host import rke2_settings
-from ..module_utils._cluster.scope import Scope, limit_refusal
+from ..module_utils._cluster.scope import Scope, idle_refusal
 from ..module_utils._cluster.spec.check_nodes import preflight_peers
 from ..module_utils._cluster.spec.declared import in_inventory, wanted_role
 from ..module_utils._cluster.spec.normal import distribution_in
@@ -49,7 +49,6 @@ GROUPS = (
 
 def connect(run: Run) -> None:
     """Learn the SSH host keys of the hosts that the verb needs, and choose the ones to connect to."""
-    refuse(limit_refusal(run.hosts, run.spec))
     if run.state["verb"] == "site" and (names := list_candidates(run.state["inventory"])):
         # They get their marks, and no play after this one has a host.
         run.state.update(host_keys={}, connected=[], targets=[], groups=list(GROUPS))
@@ -80,6 +79,7 @@ def connect(run: Run) -> None:
         told={},
         telling=names,
     )
+    refuse(idle_refusal(run.state, run.spec))
     tag_new_hosts(run)
 
 

@@ -207,11 +207,13 @@ def _next_commands(run: Run, kubeconfig: str, backup: dict[str, Any]) -> list[st
     if backup:
         key = "-e slipway_backup_key_file=..."
         return [f"{command}.restore -e slipway_restore_from={backup['file']} -e slipway_confirm={run.cluster} {key}"]
+    # Without it, the suggested command would work on hosts that the user has excluded.
+    limit = f" -e slipway_limit={','.join(run.spec['limit'])}" if run.spec["limit"] else ""
     if verb == "provision":
         file = run.spec["inventory_file"]
-        return [f"{command}.configure" + (f" -e slipway_inventory_file={file}" if file else "")]
+        return [f"{command}.configure{limit}" + (f" -e slipway_inventory_file={file}" if file else "")]
     if verb == "preflight" or (verb == "bake" and not run.is_check):
-        return [f"{command}.site"]
+        return [f"{command}.site{limit}"]
     if list_candidates(run.state["inventory"]) and not run.is_check:
         return [f"{command}.site --check --diff"]
-    return [f"{command}.{verb}"] if run.is_check else []
+    return [f"{command}.{verb}{limit}"] if run.is_check else []

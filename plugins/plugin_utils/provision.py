@@ -7,7 +7,6 @@ from typing import Any
 
 from ..module_utils._cluster import hosts as planned
 from ..module_utils._cluster.hosts import limit_machines
-from ..module_utils._cluster.scope import limit_refusal
 from ..module_utils._cluster.spec.baking import IMAGE_ROLE
 from ..module_utils._cluster.spec.images import image_downloads, with_image_volumes
 from ..module_utils._cluster.spec.pool import list_claims
@@ -116,7 +115,6 @@ def _hosts_to_make(run: Run) -> list[dict[str, Any]]:
     making = list_candidates(run.state["inventory"]) or run.state.get("making")
     if making is not None:
         return [host for host in run.hosts if host["name"] in making]
-    refuse(limit_refusal(run.hosts, run.spec))
     hosts = limit_machines(run.hosts, run.spec["limit"], run.cluster)
     return [host for host in hosts if host["state"] not in planned.SET_ASIDE]
 

@@ -83,10 +83,20 @@ def operate(shell: Shell, cluster: str, request: Mapping[str, Any]) -> dict[str,
 
 def ask(folder: str, server: str, request: Mapping[str, Any]) -> dict[str, Any]:
     """Have a server's relay operate; see operate."""
+    return _send(socket_path(folder, server), request)
+
+
+def stop_relays(folder: str) -> None:
+    """Make all relays of a run release the lock and exit, while their SSH control sockets still exist."""
+    for path in Path(folder).glob("relay.*"):
+        _send(path, {"operation": "stop"})
+
+
+def _send(path: Path, request: Mapping[str, Any]) -> dict[str, Any]:
     try:
         with socket.socket(socket.AF_UNIX) as connection:
             connection.settimeout(2 * PATIENCE)  # it may be renewing just now
-            connection.connect(str(socket_path(folder, server)))
+            connection.connect(str(path))
             connection.sendall(json.dumps(request).encode() + b"\n")
             return json.loads(connection.makefile().readline())
     except (OSError, ValueError) as error:
@@ -128,6 +138,10 @@ def _serve(listener: socket.socket, shell: Shell, cluster: str, is_running: Call
     while is_running():
         with contextlib.suppress(OSError, ValueError), listener.accept()[0] as connection:
             request = json.loads(connection.makefile().readline())
+            if request["operation"] == "stop":
+                if nonce:
+                    operate(shell, cluster, {"operation": "release", "nonce": nonce})
+                return
             if request["operation"] == "take":
                 nonce, due = request["nonce"], time.monotonic() + RENEWAL
             answer = operate(shell, cluster, request)

@@ -67,6 +67,8 @@ class Run:
         """All that the user has said in variables that begin with slipway_, and of the machines of the inventory."""
         names = [name for name in self.vars if name.startswith("slipway_") and not name.startswith(INTERNAL_PREFIX)]
         found = {name: self.variable(name) for name in sorted(names) if name not in INTERNAL}
+        # The hosts that --limit and slipway_limit select; see limit.py.
+        found["slipway_limit"] = self.state.get("limit", [])
         # These may hold secrets, so the state only says which of them a machine has.
         machines = {
             name: {**each, **{key: self.host_variable(name, f"slipway_{key}") for key in each["secret"]}}
@@ -76,7 +78,12 @@ class Run:
 
     def host_variable(self, host: str, name: str) -> Any:
         """A variable of another host, templates filled in; None where it has none."""
-        return plain(self.vars["hostvars"][host].get(name))
+        # hostvars[host][name] would fail for a template that refers to hostvars itself.
+        variables = {**self.host_vars(host), "hostvars": self.vars["hostvars"]}
+        value = variables.get(name)
+        if value is None:
+            return None
+        return plain(self.action._templar.copy_with_new_env(available_variables=variables).template(value))
 
     def learn(self, **state: Any) -> None:
         """Note something that the specification depends on; that is worked out anew."""
@@ -210,7 +217,8 @@ def note_phase(run: Run, phase: str) -> dict[str, str]:
 
 
 def read_phases(run: Run) -> list[dict[str, Any]]:
-    path = Path(run.state["folder"]) / "phases"
+    # The step that begins the run can fail before it has registered the state.
+    path = Path(run.state.get("folder") or run.vars["slipway__directory"]) / "phases"
     return [json.loads(line) for line in path.read_text(encoding="utf-8").splitlines()] if path.is_file() else []
 
 

@@ -103,7 +103,9 @@ def _is_near(vip: str | None, address: Mapping[str, Any]) -> bool:
 def cluster_id(machines: Machines, record: Record, spec: Spec) -> str:
     """What tells this cluster from another one of its name; empty for a new one. An agent alone doesn't vouch."""
     claims = [each["claim"] for each in machines.values() if each["role"] == "server" or spec["bootstrap"]]
-    return record.get("id") or next((claim["id"] for claim in claims if claim.get("cluster") == spec["cluster"]), "")
+    return record.get("id") or next(
+        (claim["id"] for claim in claims if claim and claim["cluster"] == spec["cluster"]), ""
+    )
 
 
 def is_foreign(name: str, machine: Machine, cluster: str) -> bool:

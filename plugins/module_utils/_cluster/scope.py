@@ -101,10 +101,24 @@ def reachable_hosts(state: State, spec: Mapping[str, Any]) -> Scope:
     return Scope(allows_silence=True)
 
 
-def limit_refusal(hosts: Sequence[Mapping[str, Any]], spec: Mapping[str, Any]) -> str:
-    """A limit that names nothing would make a run that does nothing."""
-    limit, cluster = spec["limit"], spec["cluster"]
-    if not limit or limit_machines(hosts, limit, cluster):
+def idle_refusal(state: State, spec: Mapping[str, Any]) -> str:
+    """Return why the playbook would succeed without working on any host, or an empty string."""
+    verb = state["verb"]
+    selected = limit_machines(state["hosts"], spec["limit"], spec["cluster"])
+    reached = [host for host in selected if host["name"] in state["connected"]]
+    if verb in ("reboot", "patch"):
+        usable, needed = reached, "running and reachable by SSH"
+    elif verb in ("upgrade", "migrate_ingress"):
+        usable, needed = [host for host in reached if host["role"] in ("server", "agent")], "a running Kubernetes node"
+    elif verb == "configure":
+        usable, needed = reached or state["self_joining"], "provisioned and running"
+    elif verb == "verify":  # it reports the members that are not running
+        usable, needed = reached or [host for host in selected if host["state"] == "joined"], "a member of the cluster"
+    else:
         return ""
-    known = ", ".join(host["name"] for host in hosts)
-    return f"slipway_limit: {', '.join(limit)} names no machine and no group of {cluster}; the machines are {known}."
+    if usable:
+        return ""
+    return (
+        f"{verb} has nothing to work on: none of {', '.join(host['name'] for host in selected)} is {needed}."
+        " Hint: status shows the state of each host, and site creates and starts the missing ones."
+    )

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import subprocess
 from pathlib import Path
 from typing import Any
 
@@ -42,3 +43,20 @@ def write_inventory(directory: Path, groups: dict[str, Any]) -> str:
 def vm_names(pve: Simulator) -> list[str]:
     """Return the sorted names of the simulator's VMs, without templates such as the cluster state VM."""
     return sorted(vm.conf["name"] for vm in pve.cluster.vms.values() if not vm.conf.get("template"))
+
+
+def unreachable_hosts(*names: str) -> dict[str, Any]:
+    """Return an inventory group of existing hosts whose SSH port is closed."""
+    addresses = {name: f"127.0.0.{number}" for number, name in enumerate(names, 1)}
+    return {"hosts": {name: {"ansible_host": address, "ansible_port": 9} for name, address in addresses.items()}}
+
+
+def output(result: subprocess.CompletedProcess[str]) -> str:
+    return result.stdout + result.stderr
+
+
+def assert_refused(result: subprocess.CompletedProcess[str], *phrases: str) -> None:
+    """Assert that the run failed and that its output has all the phrases."""
+    assert result.returncode != 0, output(result)
+    for phrase in phrases:
+        assert phrase in output(result), output(result)

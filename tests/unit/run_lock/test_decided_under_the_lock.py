@@ -93,7 +93,7 @@ def test_what_is_about_all_machines_takes_no_limit(simulator, tmp_path, verb, mo
     machine(simulator, "prod-server1", 4101)
     machine(simulator, "prod-agent1", 4102)
     code, text = play(simulator, tmp_path, verb, slipway_confirm="prod", slipway_limit="prod-agent1", **more)
-    assert code != 0 and "whatever slipway_limit says" in text, text
+    assert code != 0 and "cannot honor slipway_limit" in text, text
     assert names(simulator) == ["prod-agent1", "prod-server1"]
 
 

@@ -329,9 +329,9 @@ def test_all_errors_at_once():
         rke2={"version": "latest", "config": {"flannel-backend": "vxlan"}},
         ssh={},
     )
-    paths = {each["path"] for each in spec_errors({**spec, "slipway_clusterr": "x"}, limit="prod-agent1")}
+    paths = {each["path"] for each in spec_errors({**spec, "slipway_clusterr": "x"})}
     assert paths == {
-        "--limit", "slipway_clusterr", "slipway_classes.server.count", "slipway_endpoint.vip", "slipway_network.vlna",
+        "slipway_clusterr", "slipway_classes.server.count", "slipway_endpoint.vip", "slipway_network.vlna",
         "slipway_hosts.prod-agent1.mac", "slipway_hosts.Bad", "slipway_rke2.version", "slipway_rke2.config.flannel-backend",
         "slipway_ssh.public_keys",
     }  # fmt: skip
@@ -372,11 +372,6 @@ def test_a_proxy_may_want_a_password(url, good):
     assert ([] if good else ["slipway_proxy.url"]) == [
         each["path"] for each in spec_errors(changed(proxy={"url": url}))
     ]
-
-
-def test_the_limit_is_refused_with_the_way_out():
-    (error,) = spec_errors(SPEC, limit="prod-agent1")
-    assert (error["path"], error["fix"]) == ("--limit", "use -e slipway_limit=prod-agent1")
 
 
 def test_who_adds_a_machine_names_it_or_its_class():

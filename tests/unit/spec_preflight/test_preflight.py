@@ -142,9 +142,8 @@ def test_all_errors_in_one_message(run):
         rke2={"version": "v1.35.99+rke2r1", "config": {"cnni": "canal"}},
         cluser="x",
     )
-    text = failures(run(spec, "--limit", "localhost"))
+    text = failures(run(spec))
     for wanted in (
-        "--limit: it silently leaves out the plays that it doesn't match\n   -> use -e slipway_limit=localhost",
         "slipway_classes.server.count: 4 servers",
         "slipway_cluser: there is no such variable\n   -> did you mean slipway_cluster?",
         "slipway_proxmox.nodes[1]: there is no PVE node pve9",

@@ -43,20 +43,16 @@ LEAST_FOR_BALANCER = {"memory": 256, "disk": 2}
 def spec_errors(
     variables: Mapping,
     rke2: str = "",
-    limit: str = "",
     extra: Sequence[Mapping[str, str]] = (),
     existing: Iterable[Mapping[str, Any]] = (),
 ) -> list[Problem]:
     """Every error in a dictionary of slipway_ variables.
 
-    rke2 is the version that a channel was resolved to, when that is known; limit is what --limit was given; extra are
+    rke2 is the version that a channel was resolved to, when that is known; extra are
     the machines that add_host is asked for, each with name and class; existing are those that there are.
     """
     given = plain(variables) if isinstance(variables, Mapping) else {}
     found = list(shape_errors(given))
-    if limit:
-        words = "it silently leaves out the plays that it doesn't match"
-        found.append(problem("--limit", words, f"use -e slipway_limit={limit}"))
     spec = normalise(given)
     if any(not wish.get("name") and not wish.get("class") for wish in extra):
         example = next((name for name, each in spec["classes"].items() if each["role"] == "agent"), "agent")

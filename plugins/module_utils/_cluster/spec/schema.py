@@ -974,8 +974,8 @@ VARIABLES: dict[str, Field] = {
         default_text="`false`; `true` in AWX's scheduled jobs",
     ),
     "slipway_limit": _list(
-        "Only these machines: names or groups such as `rke2_agent`. Use it instead of `--limit`. `destroy`"
-        " and `restore` refuse it.",
+        "Only these hosts: names, groups or patterns, as for `--limit`. It also selects VMs that are not in the"
+        " inventory. [Some playbooks](troubleshooting.md#limit-a-run-to-some-hosts) refuse a limit.",
         example=["prod-agent2"],
     ),
     "slipway_target_hosts": _list(

@@ -31,10 +31,6 @@ def shape_errors(given: Mapping[str, Any]) -> Iterator[Problem]:
         yield from field_errors(_optional(field) if needless else field, given.get(name), name)
     for name, machine in machines.items():
         yield from _unknown(machine.get("variables", ()), f"{name}: ")
-        for each in machine.get("variables", ()):
-            if each in VARIABLES and short(each) not in OWN_KEYS:
-                words = "a host or group sets it, and only the cluster as a whole has it"
-                yield problem(each, words, "set it for the group all, as in group_vars/all.yml")
         for key in OWN_KEYS:
             field = Field("dict", options=POWER) if key == "power" else VARIABLES[f"slipway_{key}"]
             yield from field_errors(field, machine.get(key), f"slipway_hosts.{name}.{key}")

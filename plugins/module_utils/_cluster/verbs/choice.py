@@ -86,10 +86,6 @@ def request_refusal(verb: str, spec: Spec) -> str:
         return "slipway_target_hosts is not given. Set it to the one host to install again."
     if verb == "reinstall_host" and spec["confirm"] != names:
         return f"Installing {listed} again overwrites its disk. Say so with -e slipway_confirm={listed}."
-    if verb == "restore" and spec["limit"]:
-        return (
-            "restore is about all servers, whatever slipway_limit says. Nothing was changed. Leave slipway_limit out."
-        )
     if verb == "restore" and not spec["restore_from"]:
         return (
             "slipway_restore_from is not given: a file that backup made, or, when the majority of the servers is lost,"
@@ -100,9 +96,6 @@ def request_refusal(verb: str, spec: Spec) -> str:
             f"Restoring {cluster} stops its servers and gives up what they hold now. Say so with"
             f" -e slipway_confirm={cluster}."
         )
-    if verb == "destroy" and spec["limit"]:
-        words = "destroy is about the whole cluster, whatever slipway_limit says. Nothing was changed."
-        return f"{words} To delete {', '.join(spec['limit'])} only, use delete_host."
     return ""
 
 
