@@ -55,11 +55,12 @@ seen_by:
   sample: olga, admin of Office
 """
 
-from ansible.module_utils.basic import AnsibleModule, env_fallback, missing_required_lib
+from ansible.module_utils.basic import AnsibleModule, env_fallback
 from ansible_collections.slipway.cluster.plugins.module_utils._awx.client import IMPORT_ERROR, Client
 from ansible_collections.slipway.cluster.plugins.module_utils._awx.converge import Engine
 from ansible_collections.slipway.cluster.plugins.module_utils._awx.kinds import KINDS
 from ansible_collections.slipway.cluster.plugins.module_utils._awx.record import Journal
+from ansible_collections.slipway.cluster.plugins.module_utils._common.errors import missing_libraries
 from ansible_collections.slipway.cluster.plugins.module_utils._common.module import end
 from ansible_collections.slipway.cluster.plugins.module_utils._common.options import argument_spec, flag, items, option
 
@@ -143,7 +144,7 @@ OPTIONS = {
 def main() -> None:
     module = AnsibleModule(argument_spec(OPTIONS), supports_check_mode=True)
     if IMPORT_ERROR:
-        module.fail_json(msg=missing_required_lib("requests"), exception=IMPORT_ERROR)
+        module.fail_json(msg=str(missing_libraries("requests")), exception=IMPORT_ERROR)
     p = module.params
     if p["state"] == "present" and not p["objects"]:
         module.fail_json(msg="objects is empty. To delete all that the owner has, say state=absent.")

@@ -234,7 +234,9 @@ def _find_release(run: Run, kind: Verb, errors: list) -> dict[str, Any]:
     )
     if not run.spec["mirror"] or not found.get("version"):
         return found
-    files = [each["url"] for each in node_images(run.spec, found["version"])]
+    archives = node_images(run.spec, found["version"])
+    # A node downloads each archive and its checksum file.
+    files = list(dict.fromkeys(url for each in archives for url in (each["url"], each["checksum"].partition(":")[2])))
     images = run.module(
         "rke2_release_info",
         version=found["version"],

@@ -7,6 +7,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 ACTIONS = {"unchanged": "ok", "unwell": "UNWELL", "created": "created", "updated": "changed", "failed": "FAILED"}
+# In check mode nothing has happened yet.
+CHECK_MODE_ACTIONS = {
+    "created": "would create", "updated": "would change", "added": "would add", "deleted": "would delete",
+    "cleaned": "would clean", "forgotten": "would forget", "given back": "would give back",
+}  # fmt: skip
 SHOWN = ("name", "role", "class", "node", "vmid", "address", "state", "exists", "declared")
 KIB = 1024
 RENEW_WORDS = "Run bake; then replace each with delete_host and site, or with install: each_boot restart it."
@@ -58,11 +63,19 @@ def report_hosts(
     return rows
 
 
-def host_lines(rows: Iterable[Mapping[str, Any]]) -> list[str]:
+def _action_text(row: Mapping[str, Any], is_check: bool) -> str:
+    if row["action"] == "missing":
+        # An existing host is not missing: it is listed in the inventory and has not joined yet.
+        return "not joined" if (row["class"] or "").startswith("inventory_") else "not created"
+    actions = {**ACTIONS, **CHECK_MODE_ACTIONS} if is_check else ACTIONS
+    return actions.get(row["action"], row["action"])
+
+
+def host_lines(rows: Iterable[Mapping[str, Any]], is_check: bool = False) -> list[str]:
     """One line a host, in columns: what was done, name, role, PVE node, VMID, address, what is pending."""
     table = [
         [
-            ACTIONS.get(row["action"], row["action"]),
+            _action_text(row, is_check),
             row["name"],
             row["role"] or "-",
             row["node"] or "-",
@@ -82,7 +95,7 @@ def report_text(report: Mapping[str, Any]) -> str:
     check = ", check mode: nothing was changed" if report["check_mode"] else ""
     total = sum(phase["seconds"] for phase in report["seconds"])
     lines = [f"{report['verb']} of {report['cluster']}{check}: {total:.0f} s"]
-    lines += ["", *host_lines(report["machines"])] if report["machines"] else []
+    lines += ["", *host_lines(report["machines"], report["check_mode"])] if report["machines"] else []
     lines += [f"FAILED {each['name']}: {each['error']['msg']}" for each in report["failed"]]
     if report["nodes"]:
         lines += ["", *map(_node_line, report["nodes"])]

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import sys
 import typing as t
 
 
@@ -44,6 +45,12 @@ class Refused(SlipwayError):
     """We refuse by our own rules (ownership, shrinking a disk, contradictory options)."""
 
     kind = "refused"
+
+
+def missing_libraries(*names: str) -> Refused:
+    """Return the error for Python libraries that cannot be imported, with the command that installs them."""
+    subject = f"library {names[0]} is" if len(names) == 1 else f"libraries {' and '.join(names)} are"
+    return Refused(f"the Python {subject} missing", way_out=f"Run: {sys.executable} -m pip install {' '.join(names)}")
 
 
 def system_words(error: OSError) -> str:

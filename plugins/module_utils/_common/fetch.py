@@ -26,6 +26,13 @@ class FetchError(SlipwayError):
     way_out = "Check the URL, and proxies (http_proxy, https_proxy) and firewalls where this runs."
 
 
+class NotFound(FetchError):
+    """The server does not have the file, so a retry cannot succeed."""
+
+    kind = "not_found"
+    way_out = "Hint: check the URL. If it is on the cluster's mirror, run the playbook mirror with the same variables."
+
+
 def takes_connections(address: str, port: int, timeout: float = 2.0) -> bool:
     try:
         with socket.create_connection((address, port), timeout=timeout):
@@ -77,7 +84,8 @@ def _opened(url: str, certs: bool) -> t.Any:
     try:
         return open_url(url, timeout=SECONDS, validate_certs=certs, http_agent="slipway.cluster")
     except urllib.error.HTTPError as exc:
-        raise FetchError(f"{url} answers {exc.code} {exc.reason}") from exc
+        error = NotFound if exc.code in (404, 410) else FetchError
+        raise error(f"{url} answers {exc.code} {exc.reason}") from exc
     except urllib.error.URLError as exc:
         raise FetchError(f"{url} can't be fetched ({exc.reason})") from exc
     except (UrlError, OSError, ValueError, http.client.HTTPException) as exc:

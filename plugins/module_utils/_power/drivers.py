@@ -8,7 +8,7 @@ import typing as t
 
 from .._cluster.spec.check_power import power_errors
 from .._cluster.spec.schema import MANUAL, POOL_POWER
-from .._common.errors import Refused
+from .._common.errors import Refused, missing_libraries
 from .._common.options import option
 from . import redfish
 from .engine import OFF, ON, Switch, Wish
@@ -77,8 +77,5 @@ def switch_from(
     if driver == "command":
         return Commands(power, wish.name, wish.timeout)
     if redfish.IMPORT_ERROR:
-        raise Refused(
-            "the Python library requests is missing",
-            way_out="Install it into the environment that runs this module (usually that of ansible-playbook).",
-        )
+        raise missing_libraries("requests")
     return redfish.Redfish(power, warn)

@@ -6,8 +6,9 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ansible.module_utils.basic import AnsibleModule, env_fallback, missing_required_lib
+from ansible.module_utils.basic import AnsibleModule, env_fallback
 
+from .._common.errors import missing_libraries
 from .._common.module import end
 from .._common.options import argument_spec, flag, option
 from .api import session
@@ -81,11 +82,8 @@ def make_module(options: t.Mapping[str, t.Any], **kwargs: t.Any) -> AnsibleModul
 def run(module: AnsibleModule, answer: t.Callable[[t.Any], dict[str, t.Any]], *, with_api: bool = True) -> None:
     """Call `answer` with a client (None without the API), and end the module with its result or its typed error."""
     if with_api and session.IMPORT_ERROR:
-        module.fail_json(
-            msg=missing_required_lib("proxmoxer and requests")
-            + " Install them into the environment that runs this module (usually that of ansible-playbook).",
-            exception=session.IMPORT_ERROR,
-        )
+        error = missing_libraries("proxmoxer", "requests")
+        module.fail_json(msg=str(error), error=error.details(), exception=session.IMPORT_ERROR)
     client: Client | None = None
 
     def work() -> dict[str, t.Any]:

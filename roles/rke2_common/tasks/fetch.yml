@@ -15,6 +15,8 @@
     dest: "{{ __rke2_common_look.release.file }}"
     environment: "{{ rke2_common_environment }}"
     validate_certs: "{{ rke2_common_validate_certs }}"
+  register: __rke2_common_download
+  until: __rke2_common_download is succeeded or __rke2_common_download.error.kind | default('') == 'not_found'
   retries: 3
   delay: 5
   when: not ansible_check_mode

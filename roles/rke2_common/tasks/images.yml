@@ -21,6 +21,8 @@
   loop: "{{ rke2_common_images }}"
   loop_control:
     label: "{{ item.url | basename }}"
+  register: __rke2_common_download
+  until: __rke2_common_download is succeeded or __rke2_common_download.error.kind | default('') == 'not_found'
   retries: 3
   delay: 5
   when: not ansible_check_mode and item.architecture | default(none) in [none, __rke2_common_look.host.arch]

@@ -459,3 +459,15 @@ def test_a_virtual_address_in_the_way_of_a_class_is_noted():
 )
 def test_what_works_otherwise_than_expected(changes, words):
     assert [note for note in facts_notes(changed(**changes), FACTS) if words in note]
+
+
+def test_an_unset_pool_is_reported_instead_of_privileges_on_all_vms():
+    lack = {"path": "/vms", "privilege": "VM.Allocate", "needed_for": "create VMs", "way_out": "grant it"}
+    (error,) = facts_errors(changed(proxmox__pool=None), {**FACTS, "missing_privileges": [lack]})
+    assert error["path"] == "slipway_proxmox.pool"
+
+
+def test_an_archive_that_the_mirror_lacks_is_reported_although_the_release_was_found():
+    error = {"words": "the mirror lacks http://mirror.example.com/a.tar (404): run mirror again"}
+    (found,) = facts_errors(SPEC, None, {"version": "v1.35.7+rke2r1", "failed": True, "error": error})
+    assert (found["path"], found["fix"]) == ("slipway_mirror", "run mirror again")

@@ -49,7 +49,7 @@ def facts_errors(spec: Spec, proxmox: Mapping, release: Mapping, machines: Itera
             found.extend(each for each in check(full, proxmox, new) if each not in found)
     elif proxmox:
         found.append(_proxmox_failure(proxmox))
-    if release and "version" not in release:
+    if release and ("version" not in release or release.get("failed")):
         found.append(_release_failure(spec, release))
     return found
 
@@ -86,6 +86,8 @@ def _release_failure(spec: Spec, answer: Mapping) -> Problem:
     if words.startswith("the mirror lacks"):
         words, dummy, fix = words.partition(": run")
         return problem("slipway_mirror", words, f"run{fix}")
+    if spec["mirror"] and "can't be reached" not in words:
+        return problem("slipway_mirror", words, "run mirror with these variables to copy the release to the mirror")
     if "can't be reached" in words:
         path = "slipway_rke2.artifact_url" if version else "slipway_rke2.channel_url"
         return problem(path, words, "check the address, the route and the proxy from where this runs, or name a mirror")
@@ -136,6 +138,14 @@ def _privileges(spec: Spec, facts: Mapping, new: list) -> Iterator[Problem]:
             yield problem("slipway_proxmox_api", f"the token can't {each['needed_for']}", each["way_out"])
         elif each["path"] != f"/pool/{_missing_pool(spec, facts)}":
             paths.setdefault(each["path"], []).append(each)
+    if "/vms" in paths and not spec["proxmox"]["pool"] and facts.get("pools"):
+        # The likely cause is the missing variable. Privileges on /vms would cover every VM of the Proxmox cluster.
+        del paths["/vms"]
+        yield problem(
+            "slipway_proxmox.pool",
+            f"it is not set, and the token has rights on the pool {', '.join(facts['pools'])} but lacks them on /vms",
+            f"set `pool: {facts['pools'][0]}`, indented under slipway_proxmox",
+        )
     for path, lacking in paths.items():
         names = [f"{each['privilege'].replace('|', ' or ')} (to {each['needed_for']})" for each in lacking]
         yield problem("slipway_proxmox_api", f"on {path} the token lacks {', '.join(names)}", lacking[0]["way_out"])

@@ -35,6 +35,7 @@ def cluster_plan(status: Mapping[str, Any], max_deletes: int = 0, max_reboots: i
         "deletes": deletes,
         "reboots": reboots,
         "others": others,
+        "kured_window": next((window for window in status["reboots"]["windows"] if window["by"] == "kured"), None),
         "refusals": refusals,
         "next": [] if refusals else status["next"],
     }
@@ -53,6 +54,13 @@ def plan_lines(plan: Mapping[str, Any]) -> str:
     if plan["others"]:
         lines += ["", "not by site:"]
         lines += [f"  {each['machine']}: {each['text']} ({each['verb']})" for each in plan["others"]]
+    if plan["machines"] and (window := plan["kured_window"]):
+        days = "every day" if len(set(window["days"])) == 7 else f"on {', '.join(window['days'])}"
+        lines += [
+            "",
+            f"kured drains and reboots nodes that need it from {window['start_time']} to {window['end_time']}"
+            f" {window['time_zone']}, {days} (slipway_kured)",
+        ]
     lines += ["", *(f"refused: {refusal}" for refusal in plan["refusals"])] if plan["refusals"] else []
     lines += ["", *(f"next: {command}" for command in plan["next"])] if plan["next"] else []
     return "\n".join(lines)
