@@ -49,7 +49,7 @@ class Run:
         self.changed = False
         self.begun_phase = ""
         self.diffs: list[Any] = []
-        self.warnings: list[str] = []
+        self.warnings: list[Any] = []
         known = task_vars.get(STATE) or self.host_vars("localhost").get(STATE) or {}
         self.state: dict[str, Any] = {key: value for key, value in plain(known).items() if key not in RESULT_KEYS}
 
@@ -177,8 +177,9 @@ class Run:
             )
         finally:
             task.check_mode = before
+        # Since ansible-core 2.19 these are objects that only Ansible can format, so they are passed on unchanged.
+        self.warnings += result.pop("warnings", None) or []
         result = plain(result)
-        self.warnings += [str(each) for each in result.pop("warnings", None) or []]
         if required and result.get("failed"):
             raise ModuleFailed(result)
         return result

@@ -69,7 +69,7 @@ def show_plan(run: Run) -> None:
     plan = cluster_plan(cluster_status(_gather_looks(run)), run.spec["purge"], run.spec["max_reboots"])
     write_report(run, plan)
     run.close()
-    run.state.update(text=plan_lines(plan), failure=". ".join([*plan["refusals"], ""]).strip())
+    run.state.update(text=plan_lines(plan, run.spec["kured"]), failure=". ".join([*plan["refusals"], ""]).strip())
 
 
 def _gather_looks(run: Run) -> dict[str, Any]:

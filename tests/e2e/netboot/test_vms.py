@@ -73,7 +73,7 @@ def test_preflight_and_check_mode(lab: Vms) -> None:
     lab.host = {"image": "debian21"}
     lab.refused("the boot server has no profile debian21", "add_host", target_hosts=NAME)
     lab.host = {}
-    assert "created" in lab.good("add_host", "--check", target_hosts=NAME).output
+    assert "would create" in lab.good("add_host", "--check", target_hosts=NAME).output
     assert (lab.vms, lab.entries) == ({}, [])
 
 

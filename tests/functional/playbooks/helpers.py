@@ -10,7 +10,7 @@ from typing import Any
 import yaml
 
 from tests.functional.pve_modules.helpers import KEY, Lab
-from tests.lab.pve.scenarios import IMAGES
+from tests.lab.pve.scenarios import LAB_IMAGES
 from tests.lab.pve.server import Simulator
 
 
@@ -24,7 +24,7 @@ def vm_cluster(pve: Simulator, **overrides: Any) -> dict[str, Any]:
         "slipway_network": {"cidr": "192.0.2.0/24", "gateway": "192.0.2.1", "dns": ["192.0.2.1"]},
         "slipway_endpoint": {"mode": "none"},
         "slipway_ssh": {"user": "admin", "public_keys": [KEY]},
-        "slipway_images": IMAGES,
+        "slipway_images": {"debian13": {"volume": f"local:import/{LAB_IMAGES[0]}.qcow2"}},
         "slipway_classes": {
             "server": {"role": "server", "count": 1, "ip_offset": 61, **size},
             "agent": {"role": "agent", "count": 2, "ip_offset": 71, **size},

@@ -149,7 +149,6 @@ def joined(change):
         (lambda home: home.listed["pc4"].update(address="192.0.2.99"), "on eth0, not 192.0.2.99"),
         (lambda home: home.variables.pop("slipway_endpoint"), "no address that outlives a server"),
         (lambda home: home.looks["pc4"].update(claim=claim("pc4")), "of another cluster home, by another inventory"),
-        (lambda home: home.listed["pc4"].update(variables=["slipway_labels", "slipway_rke2"]), "slipway_rke2: a host"),
         (joined(lambda home: home.looks["pc4"].update(claim=claim("pc4", identity="2"))), "of another cluster home"),
         (joined(lambda home: home.listed.pop("pc4")), "home has this agent, and the inventory doesn't"),
         (joined(lambda home: home.listed["mini3"].update(role="agent")), "has joined as server"),

@@ -46,7 +46,7 @@ def test_a_vm_that_has_moved():
     moved, by_hand = found["members"]["nodes"][:2]
     moved["labels"][zone] = moved["default_labels"][zone] = "pve9"
     by_hand["labels"][zone] = "rack7"
-    assert plan_lines(plan(found)).splitlines()[2:-4] == [f"  prod-server1  label      {zone}=pve1"]
+    assert plan_lines(plan(found)).splitlines()[2:-2] == [f"  prod-server1  label      {zone}=pve1"]
 
 
 def test_a_new_end_point():
@@ -82,5 +82,6 @@ def test_cold_starts_are_limited_on_request():
 
 
 def test_a_plan_with_work_shows_the_reboot_window_of_kured():
+    kured = looks()["spec"]["kured"]
     planned = {**plan(looks()), "machines": [{"name": "prod-agent1", "steps": []}]}
-    assert "kured drains and reboots nodes that need it from " in plan_lines(planned)
+    assert "kured drains and reboots nodes that need it from 01:00 to 05:00 UTC" in plan_lines(planned, kured)

@@ -35,14 +35,13 @@ def cluster_plan(status: Mapping[str, Any], max_deletes: int = 0, max_reboots: i
         "deletes": deletes,
         "reboots": reboots,
         "others": others,
-        "kured_window": next((window for window in status["reboots"]["windows"] if window["by"] == "kured"), None),
         "refusals": refusals,
         "next": [] if refusals else status["next"],
     }
 
 
-def plan_lines(plan: Mapping[str, Any]) -> str:
-    """A line a step, in columns; a machine's name stands once."""
+def plan_lines(plan: Mapping[str, Any], kured: Mapping[str, Any] | None = None) -> str:
+    """A line a step, in columns; a machine's name stands once. `kured` is slipway_kured, for its reboot window."""
     counts = [f"{count} to {verb}" for verb, count in plan["counts"].items() if count]
     lines = [f"plan for {plan['cluster']}: {', '.join(counts) or 'site would change nothing'}"]
     wide = max((len(machine["name"]) for machine in plan["machines"]), default=0)
@@ -54,12 +53,12 @@ def plan_lines(plan: Mapping[str, Any]) -> str:
     if plan["others"]:
         lines += ["", "not by site:"]
         lines += [f"  {each['machine']}: {each['text']} ({each['verb']})" for each in plan["others"]]
-    if plan["machines"] and (window := plan["kured_window"]):
-        days = "every day" if len(set(window["days"])) == 7 else f"on {', '.join(window['days'])}"
+    if plan["machines"] and kured and kured["enabled"]:
+        days = "every day" if len(set(kured["days"])) == 7 else f"on {', '.join(kured['days'])}"
         lines += [
             "",
-            f"kured drains and reboots nodes that need it from {window['start_time']} to {window['end_time']}"
-            f" {window['time_zone']}, {days} (slipway_kured)",
+            f"kured drains and reboots nodes that need it from {kured['start_time']} to {kured['end_time']}"
+            f" {kured['time_zone']}, {days} (slipway_kured)",
         ]
     lines += ["", *(f"refused: {refusal}" for refusal in plan["refusals"])] if plan["refusals"] else []
     lines += ["", *(f"next: {command}" for command in plan["next"])] if plan["next"] else []
