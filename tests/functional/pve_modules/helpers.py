@@ -7,8 +7,8 @@ import contextlib
 import importlib
 import io
 import json
-import time
 import threading
+import time
 import typing as t
 from unittest import mock
 

@@ -24,7 +24,7 @@ def run(folder: Path, play: dict, hosts: dict, **variables: object) -> str:
 
 
 @pytest.mark.parametrize("key", ["good", "bad"])
-def test_a_server_that_fails_leaves_no_secrets(tmp_path, key):
+def test_a_server_that_fails_leaves_no_secrets(tmp_path, monkeypatch, key):
     found = yaml.safe_load((TOP / "playbooks/phases/backup.yml").read_text())
     (play,) = [each for each in found if each["name"] == "Back up"]
     public = str(pyrage.x25519.Identity.generate().to_public())
@@ -35,6 +35,12 @@ def test_a_server_that_fails_leaves_no_secrets(tmp_path, key):
         "rke2_backup_data_dir": str(tmp_path / "server1"),
     }
     local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
+    # The server's service is not running, whether or not this machine has systemd.
+    (tmp_path / "bin").mkdir()
+    for name in ("systemctl", "systemd-detect-virt"):
+        (tmp_path / "bin" / name).write_text("#!/bin/sh\nexit 3\n")
+        (tmp_path / "bin" / name).chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=":")
     text = run(tmp_path, {**play, "hosts": "server1"}, {"server1": local}, **options)
     assert text.count("fatal: ") == 1 and "fatal: [server1]" in text, text
     assert ("is no public key" in text) is (key == "bad"), text
