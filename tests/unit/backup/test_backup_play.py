@@ -44,7 +44,7 @@ def test_a_server_that_fails_leaves_no_secrets(tmp_path, monkeypatch, key):
     text = run(tmp_path, {**play, "hosts": "server1"}, {"server1": local}, **options)
     assert text.count("fatal: ") == 1 and "fatal: [server1]" in text, text
     assert ("is no public key" in text) is (key == "bad"), text
-    assert ("rke2 etcd-snapshot save" in text) is (key == "good"), text
+    assert ("etcd-snapshot" in text) is (key == "good"), text
     assert [path.name for path in tmp_path.glob("server*/*")] == []
 
 
