@@ -10,6 +10,7 @@ from pathlib import Path
 
 from tests.functional.pve_modules.helpers import Lab
 from tests.lab.pve.server import Simulator
+from tests.lab.pve.state import Volume
 
 ROOT = {"api_user": "root@pam", "api_password": "labroot123", "api_token_id": None, "api_token_secret": None}
 ENVIRONMENT = {
@@ -55,6 +56,13 @@ class Host(Lab):
             "node_status": True,
             **options,
         }
+
+    def add_image(self) -> None:
+        """Put the image that machine() uses on every node. A fresh installation has none."""
+        volid = "local:import/debian13.qcow2"
+        for node in self.sim.cluster.nodes:
+            volume = Volume(volid, "import", "qcow2", 2 << 30, base="debian13", used=600 << 20, file_size=600 << 20)
+            self.sim.cluster.storages["local"].on(node)[volid] = volume
 
     def token(self) -> Lab:
         """The modules as the token's owner runs them: with what is in the file, and nothing else."""

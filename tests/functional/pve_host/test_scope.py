@@ -35,6 +35,7 @@ def token(host):
     """A storage for images, a token, and a VM of somebody else that even carries our tags and our first VMID."""
     host.ok("proxmox_storage", storage="local", content=["import", "iso"])
     host.ok("proxmox_access", **host.access(node_status=False))
+    host.add_image()
     host.sim.cluster.vms[4000] = Vm(4000, "pve1", dict(OTHER))
     return host.token()
 

@@ -106,6 +106,7 @@ def test_mapped_devices(host):
 @newest
 def test_taking_it_away(host):
     play(host)
+    host.add_image()
     token = host.token()
     assert token.ok("proxmox_vms", cluster="prod", vmid_start=4000, vms=[machine()])["changed"]
     with host.no_writes():

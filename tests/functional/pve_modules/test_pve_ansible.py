@@ -8,6 +8,7 @@ import os
 import signal
 import subprocess
 import sys
+import tempfile
 import time
 from pathlib import Path
 
@@ -100,7 +101,14 @@ def test_a_playbook_with_the_action_group(lab, tmp_path):
     assert lab.ok("cluster_record", cluster="prod", lock="acquired")["changed"]
 
 
-def test_a_run_keeps_its_lock_until_it_is_killed(lab, tmp_path):
+@pytest.fixture
+def short_path():
+    """A directory that can serve as TMPDIR. ansible-core 2.22 puts a Unix socket there, whose path has 107 bytes."""
+    with tempfile.TemporaryDirectory() as directory:
+        yield Path(directory)
+
+
+def test_a_run_keeps_its_lock_until_it_is_killed(lab, short_path):
     """Far beyond its two seconds; and nobody has to wait for them when the run is gone."""
 
     def play(path, *tasks):
@@ -119,17 +127,17 @@ def test_a_run_keeps_its_lock_until_it_is_killed(lab, tmp_path):
             time.sleep(0.1)
 
     take = {"cluster": "prod", "nodes": ["pve1"], "pool": "prod", "vmid_start": 4000, "lock": "acquired", "lock_ttl": 2}
-    run = {"cluster": "prod", "nonce": "{{ taken.nonce }}", "folder": str(tmp_path), "lock_ttl": 2}
+    run = {"cluster": "prod", "nonce": "{{ taken.nonce }}", "folder": str(short_path), "lock_ttl": 2}
     known = {"slipway__run": run, "slipway_proxmox_api": lab.connection()}
     long = play(
-        tmp_path / "long.yml",
+        short_path / "long.yml",
         {"slipway.cluster.cluster_record": take, "register": "taken"},
         {"ansible.builtin.include_tasks": str(TOP / "playbooks/phases/tasks/keep_lock.yml"), "vars": known},
-        {"ansible.builtin.shell": f"echo $$ >{tmp_path}/sleeper; exec sleep 600"},
+        {"ansible.builtin.shell": f"echo $$ >{short_path}/sleeper; exec sleep 600"},
     )
-    sleeper = tmp_path / "sleeper"
-    (tmp_path / "tmp").mkdir()
-    places = {"HOME": str(tmp_path), "TMPDIR": str(tmp_path / "tmp")}
+    sleeper = short_path / "sleeper"
+    (short_path / "tmp").mkdir()
+    places = {"HOME": str(short_path), "TMPDIR": str(short_path / "tmp")}
     environment = {**os.environ, "ANSIBLE_CONFIG": str(TOP / "ansible.cfg"), **places}
     process = subprocess.Popen(
         [BIN / "ansible-playbook", long], cwd=TOP, env=environment, stdout=subprocess.DEVNULL, start_new_session=True
@@ -150,9 +158,10 @@ def test_a_run_keeps_its_lock_until_it_is_killed(lab, tmp_path):
     ended = time.monotonic()
     wait(lambda: lock() is None, "the lock is given back")
     assert time.monotonic() - ended < 2
-    left = [path.name for folder in ("tmp", ".ansible_async", ".ansible/tmp") for path in tmp_path.glob(f"{folder}/*")]
+    directories = ("tmp", ".ansible_async", ".ansible/tmp")
+    left = [path.name for directory in directories for path in short_path.glob(f"{directory}/*")]
     # A run that is killed can't remove Ansible's own folders; nothing of ours stays.
-    assert left and all(name.startswith("ansible") for name in left), left
+    assert left and all(name.startswith(("ansible", "pymp-")) for name in left), left
 
 
 def test_the_action_group_has_every_module():
