@@ -20,6 +20,7 @@ from ansible import context
 from ansible.utils.display import Display
 from ansible.utils.unsafe_proxy import wrap_var
 
+from ..module_utils._cluster.spec.schema import INTERNAL_PREFIX
 from ..module_utils._cluster.verbs.table import VERBS
 from ..module_utils._common.errors import Refused
 from ..module_utils._common.tags import OTHER_GROUPS, group_name
@@ -242,14 +243,14 @@ class _Inventory:
 
     def check_layout(self, playbook: str) -> None:
         """Raise Refused if there is no inventory, or if it has no cluster that the playbook could work on."""
-        if playbook == "setup_control_server":
-            return  # it needs no cluster
+        if playbook not in VERBS:
+            return  # the others need no hosts, and report missing variables themselves
         variables = [name for name in CLUSTER_VARIABLES if self.controller.get(name) is not None]
         hosts = [host for host in self.groups["all"] if host not in C.LOCALHOST]
-        if not hosts and not any(name.startswith("slipway_") and name != "slipway__verb" for name in self.controller):
+        if not hosts and not any(
+            name.startswith("slipway_") and not name.startswith(INTERNAL_PREFIX) for name in self.controller
+        ):
             raise Refused(inventory_layout.missing_inventory_error(playbook))
-        if playbook not in VERBS:
-            return
         servers = {host for group in limit.SERVER_GROUPS.values() for host in self.groups.get(group, ())}
         hosts = [host for host in hosts if host not in servers and not self._is_managed(host)]
         if error := inventory_layout.layout_error(self.groups, hosts, variables):
