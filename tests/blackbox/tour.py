@@ -7,7 +7,6 @@ import re
 import signal
 import sys
 import textwrap
-import time
 
 from tests.blackbox import artifacts
 from tests.blackbox.guides import ProxmoxGuide
@@ -24,7 +23,7 @@ This follows docs/first_cluster.md in a temporary directory, up to the creation 
 
 The playbooks can reach only this machine's loopback interface."""
 CONCLUSION = """
-Done in {seconds:.0f} s. The simulator and the temporary directory are gone; only downloads and the tarball are cached.
+Done. The simulator and the temporary directory are gone; only downloads and the tarball are cached.
 Next: `make demo` builds a running cluster, and docs/first_cluster.md does so on your own Proxmox VE."""
 INVENTORY_FILE = "prod.slipway.yml"
 INVENTORY = "plugin: slipway.cluster.proxmox\ncluster: prod\n"
@@ -67,7 +66,6 @@ def tour(guide: ProxmoxGuide) -> None:
 
 
 def main() -> int:
-    started = time.monotonic()
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     try:
@@ -91,7 +89,7 @@ def main() -> int:
     except KeyboardInterrupt:
         print("\nInterrupted. The simulator and the temporary directory are gone.", file=sys.stderr)
         return 130
-    print(CONCLUSION.format(seconds=time.monotonic() - started))
+    print(CONCLUSION)
     return 0
 
 
