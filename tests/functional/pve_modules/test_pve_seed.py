@@ -63,12 +63,12 @@ def booted(client: Client) -> int:
     return make(client)
 
 
-def make(client: Client, vmid: int = 4001, name: str = "prod-agent1", image: str = "debian13") -> int:
+def make(client: Client, vmid: int = 4001, name: str = "prod-agent1") -> int:
     options = {
         "vmid": vmid,
         "name": name,
         "pool": "prod",
-        "scsi0": f"local-lvm:0,import-from=local:import/{image}.qcow2",
+        "scsi0": "local-lvm:0,import-from=local:import/debian13.qcow2",
         "ide2": f"{VOLUME},media=cdrom",
         "net0": f"virtio={seed.mac('prod', 'prod-agent1')},bridge=vmbr0",
         "agent": "1",
@@ -140,7 +140,8 @@ def test_kept_until_the_first_boot_with_this_seed_is_over(lab: Lab, booted: int)
 
 def test_kept_while_the_agent_is_silent_unless_the_caller_knows(lab: Lab, client: Client) -> None:
     ensure(client)
-    vmid = make(client, image="debian13-noagent")
+    vmid = make(client)
+    lab.sim.machines.freeze(vmid)
     result = lab.ok("proxmox_seed", cluster="prod")
     assert result["kept"] == ["prod-agent1"] and "agent" in result["seeds"]["prod-agent1"]["why"]
     assert lab.ok("proxmox_seed", cluster="prod", booted=True)["changed"]
