@@ -128,6 +128,7 @@ def test_addons_come_from_a_mirror_to_a_cluster_that_runs(lab):
         "slipway_services": {"addresses": "last/27"},
         "slipway_storage": {"local": {"path": "/var/lib/volumes"}},
         "slipway_addon_urls": URLS,
+        "slipway_images": upstream_variables(lab)["slipway_images"],
         "slipway_kured": {"enabled": False},
         "slipway_report_file": str(report),
     }
