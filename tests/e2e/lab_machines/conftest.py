@@ -17,6 +17,7 @@ from tests.lab.machines import host, seed
 from tests.lab.machines.api import MachineSpec, Nic
 from tests.lab.machines.instance import GATEWAY, PREFIX, TOP, Instance
 from tests.lab.machines.nspawn import NspawnMachines
+from tests.lab.machines.seed import WAIT_FOR_CLOUD_INIT
 
 LAB = TOP / "tests/lab/lab"
 NAME = f"test-machines-{os.getpid()}"
@@ -63,7 +64,7 @@ class Lab:
 
     def cloud_init(self, address: str) -> str:
         """How the first boot ended; the command prints a dot for each moment that it waited."""
-        return self.run(address, "cloud-init status --wait", 120).lstrip(".\n")
+        return self.run(address, WAIT_FOR_CLOUD_INIT, 120).lstrip(".\n")
 
     def wait_ssh(self, address: str, seconds: float = 60) -> float:
         started = time.monotonic()

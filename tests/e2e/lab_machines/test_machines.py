@@ -15,6 +15,7 @@ from conftest import Lab, wait
 
 from tests.lab.machines import seed
 from tests.lab.machines.api import AgentRefused, AgentSilent, MachineError, MachineSpec, Nic
+from tests.lab.machines.seed import WAIT_FOR_CLOUD_INIT
 
 pytestmark = pytest.mark.lab
 
@@ -90,7 +91,7 @@ def test_agent_installed_later_by_cloud_init(lab: Lab) -> None:
     spec = lab.spec(104, "192.0.2.104", "debian13-noagent")
     lab.machines.start(spec)
     lab.wait_ssh("192.0.2.104")
-    lab.run("192.0.2.104", "cloud-init status --wait")
+    lab.run("192.0.2.104", WAIT_FOR_CLOUD_INIT)
     with pytest.raises(AgentSilent):
         lab.machines.agent(104, "guest-ping", None, 1)
     lab.machines.destroy(104)
@@ -299,7 +300,7 @@ def test_eight_at_once(lab: Lab) -> None:
         powered = time.monotonic() - started
         list(pool.map(lambda n: lab.wait_ssh(f"192.0.2.{120 + n}", 120), range(8)))
         reachable = time.monotonic() - started
-        list(pool.map(lambda n: lab.root(120 + n, "cloud-init status --wait", 120), range(8)))
+        list(pool.map(lambda n: lab.root(120 + n, WAIT_FOR_CLOUD_INIT, 120), range(8)))
         settled = time.monotonic() - started
         memory = sum(_pss(pid) for n in range(8) for pid in _pids(lab, 120 + n))
         print(f"\n8 machines: PID 1 {powered:.1f} s, SSH on all {reachable:.1f} s, cloud-init done {settled:.1f} s,")

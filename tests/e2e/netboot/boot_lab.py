@@ -19,6 +19,7 @@ from typing import Any
 from tests.lab.machines import host
 from tests.lab.machines.instance import BRIDGE, GATEWAY, TOP, Instance, cache_dir
 from tests.lab.machines.nspawn import NspawnMachines
+from tests.lab.machines.seed import WAIT_FOR_CLOUD_INIT
 from tests.lab.netboot import image
 from tests.lab.netboot.qemu import Machine
 
@@ -50,7 +51,7 @@ class BootLab:
             ("up", "--no-k8s", "--no-pve"),
             ("direct", "boot", "--address", ADDRESS),
             # SSH answers before the first boot has written its last file.
-            ("ssh", "boot", "cloud-init status --wait"),
+            ("ssh", "boot", WAIT_FOR_CLOUD_INIT),
         ):
             done = self.lab(*command)
             assert done.returncode == 0, done.stdout + done.stderr

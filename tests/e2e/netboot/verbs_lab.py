@@ -14,6 +14,7 @@ from typing import Any
 
 from tests.e2e.flows.test_flows import SEED
 from tests.lab.cluster import TOP, Lab, Run
+from tests.lab.machines.seed import WAIT_FOR_CLOUD_INIT
 
 DICE = random.Random(SEED)
 CONTROL = "192.0.2.5"
@@ -52,7 +53,7 @@ class VerbsLab:
     def add(self, name: str, address: str) -> None:
         """A machine that isn't on Proxmox VE."""
         self.lab.call("direct", name, "--address", address)
-        self.lab.on(name, "cloud-init status --wait", 300)
+        self.lab.on(name, WAIT_FOR_CLOUD_INIT, 300)
 
     def copy(self, machine: str, folder: str, name: str) -> None:
         packed = subprocess.run(["tar", "-c", "-C", TOP / folder, name], capture_output=True, check=True).stdout

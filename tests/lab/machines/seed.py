@@ -5,6 +5,9 @@ from __future__ import annotations
 
 import hashlib
 
+# Exit code 2 means success with warnings. Debian 13's cloud-init warns about the `user` key that Proxmox VE writes.
+WAIT_FOR_CLOUD_INIT = "sh -c 'cloud-init status --wait || [ $? -eq 2 ]'"
+
 
 def nocloud(name: str, mac: str, address: str, prefix: int, gateway: str, user: str, key: str) -> dict[str, str]:
     user_data = f"""#cloud-config
