@@ -5,7 +5,7 @@
   # This is localhost. Ansible evaluates the keyword in its main process, even if --limit or --tags exclude every task. The
   # lookup checks those options, lifts --limit until restore_limit.yml, and gives localhost the cluster variables of the groups.
   # The filter makes the main process load all our filters, so that the workers inherit them instead of loading them per task.
-  hosts: "{{ query('slipway.cluster.run_scope', 'enter', slipway__verb) | slipway.cluster.natural_sort }}"
+  hosts: "{{ query('slipway.cluster.run_scope', 'enter', slipway__verb | default('')) | slipway.cluster.natural_sort }}"
   gather_facts: false
   tasks:
     - name: Check the variables, take the run lock, and list the cluster's hosts

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Pool
-  hosts: "{{ query('slipway.cluster.run_scope', 'enter', slipway__verb) | slipway.cluster.natural_sort }}" # see begin.yml
+  hosts: "{{ query('slipway.cluster.run_scope', 'enter', slipway__verb | default('')) | slipway.cluster.natural_sort }}" # see begin.yml
   gather_facts: false
   tasks:
     - name: Check the variables
