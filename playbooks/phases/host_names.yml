@@ -3,6 +3,9 @@
 - name: Ask for the host names
   hosts: "{{ 'slipway_migrating:!localhost' }}"
   gather_facts: false
+  # Only one server runs the check. If it is unreachable, the next play would have no responses to compare.
+  any_errors_fatal: true
+  max_fail_percentage: 0
   tasks:
     - name: Begin the phase
       slipway.cluster.run_step: {name: phase, phase: host names}

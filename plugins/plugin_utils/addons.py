@@ -98,10 +98,13 @@ def _lease_errors(run: Run) -> Iterator[Problem]:
 
 
 def _answers(address: str) -> bool:
-    """A machine that refuses a connection is there as well."""
-    with socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET) as knock:
-        knock.settimeout(1.5)
-        return knock.connect_ex((address, 22)) in (0, errno.ECONNREFUSED)
+    """Return whether a machine uses the address. One that refuses the connection counts too."""
+    try:
+        with socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET) as connection:
+            connection.settimeout(1.5)
+            return connection.connect_ex((address, 22)) in (0, errno.ECONNREFUSED)
+    except OSError:  # for example, IPv6 is disabled on the controller; a server checks the address again later
+        return False
 
 
 def _address_errors(run: Run, ours: list[str]) -> Iterator[Problem]:

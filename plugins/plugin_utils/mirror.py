@@ -7,9 +7,8 @@ from ..module_utils._cluster.report import size_text
 from ..module_utils._cluster.spec.mirror import mirror_content
 from ..module_utils._cluster.spec.normal import normalise
 from ..module_utils._cluster.spec.plan import plan_machines
-from ..module_utils._common.values import plain
 from .finish import write_report
-from .run import Run
+from .run import Refusal, Run
 
 DECLARED = ("slipway_cluster", "slipway_network", "slipway_endpoint", "slipway_classes", "slipway_hosts")
 
@@ -17,7 +16,7 @@ DECLARED = ("slipway_cluster", "slipway_network", "slipway_endpoint", "slipway_c
 def plan_mirror(run: Run) -> None:
     """Everything that the declared cluster downloads, and what its boot server installs."""
     server = next(iter(run.groups.get("control_server", [])), "localhost")
-    profiles = plain(run.host_vars(server).get("pxe_server_profiles") or {})
+    profiles = run.host_variable(server, "pxe_server_profiles") or {}
     content = mirror_content(run.spec, run.state["version"], profiles)
     run.state["mirror"] = {**content, "folder": run.spec["mirror_dir"]}
 
@@ -26,6 +25,12 @@ def report_mirror(run: Run) -> None:
     run.close()
     folder, version = run.state["mirror"]["folder"], run.state["version"]
     copied = run.registered("artifact_mirror_result", run.groups.get("mirror") or ["localhost"])
+    # The play continues as long as one mirror host is left.
+    incomplete = [host for host, result in copied.items() if "size" not in result]
+    if incomplete:
+        raise Refusal(
+            f"The mirror on {', '.join(incomplete)} is incomplete. Hint: fix the errors above, and run mirror again."
+        )
     would = "would be" if run.is_check else "were"
     lines = [
         f"{folder} on {name} has what {run.cluster} needs for {version}: {size_text(each['size'])},"

@@ -148,7 +148,13 @@ class Addons:
         with doing(f"download the manifest of {work.name}"), tempfile.TemporaryDirectory() as folder:
             file = Path(folder, "manifest.yaml")
             fetch.file(addon["url"], file, None)
-            text = file.read_text(encoding="utf-8")
+            try:
+                text = file.read_text(encoding="utf-8")
+            except UnicodeDecodeError as error:
+                raise SlipwayError(
+                    f"{addon['url']} is not a text file",
+                    way_out=f"Hint: set slipway_addon_urls.{work.name} to the URL of an uncompressed YAML manifest.",
+                ) from error
             for old, new in addon["replace"].items():
                 text = text.replace(old, new)
             file.write_text(text, encoding="utf-8")

@@ -7,6 +7,7 @@ import functools
 import re
 from collections.abc import Sequence
 from email.message import Message
+from http.client import HTTPException
 from typing import Any, Callable
 from urllib.error import HTTPError
 from urllib.parse import quote, unquote, urljoin, urlsplit
@@ -43,7 +44,7 @@ def get(web: Web, url: str, follow: bool = True, method: str = "GET") -> tuple[i
             return answer.status, answer.headers, answer.read()
     except HTTPError as error:
         return error.code, error.headers, error.read()
-    except (UrlError, OSError, ValueError) as error:
+    except (UrlError, OSError, ValueError, HTTPException) as error:
         raise ReleaseError(f"{url} can't be reached: {getattr(error, 'reason', None) or error}") from error
 
 
