@@ -1,22 +1,58 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An in-memory Kubernetes API behind the kubectl commands that the add-on code uses.
+"""An in-process Kubernetes API behind the kubectl command line.
 
-Like the real one, it rejects objects whose namespace or CustomResourceDefinition is missing, and changes to the
-parameters of a StorageClass. The real programs are tested in tests/e2e/apps.
+Like the real one, it rejects kinds without a CRD, objects in a missing namespace, changes to a StorageClass and patches
+of missing objects, and it never finishes deleting an object that has finalizers. An unknown command fails the test.
 """
 
 from __future__ import annotations
 
-import copy
+import importlib
 import json
+import uuid
 from collections.abc import Callable
+from copy import deepcopy
+from datetime import datetime, timezone
 from pathlib import Path
-from types import SimpleNamespace
 from typing import Any
 
+import pytest
 import yaml
-from ansible_collections.slipway.cluster.plugins.module_utils._node.kubectl import KubeError
-from ansible_collections.slipway.cluster.plugins.module_utils._node.objects import WORKLOADS, Object, make, title
+from ansible.module_utils.testing import patch_module_args
+
+from tests.play import module_result
+
+CLUSTER_SCOPED = {"Namespace", "Node", "CustomResourceDefinition", "StorageClass", "PersistentVolume", "ClusterRole"}
+PLURALS = {"storageclasses": "storageclass", "networkpolicies": "networkpolicy", "ingresses": "ingress"}
+PLURALS["gitrepositories"] = "gitrepository"
+VALUE_FLAGS = ("-n", "-l", "-o", "-f")
+SWITCHES = {"--all-namespaces", "--ignore-not-found", "--server-side", "--force-conflicts", "--force"}
+SWITCHES.add("--show-managed-fields")
+
+
+class ApiError(Exception):
+    """kubectl prints the message and exits with 1."""
+
+
+def resource(api: str, kind: str, name: str, namespace: str = "", metadata: dict | None = None, **body: Any) -> dict:
+    place = {"namespace": namespace} if namespace else {}
+    return {"apiVersion": api, "kind": kind, "metadata": {"name": name, **place, **(metadata or {})}, **body}
+
+
+def workload(kind: str, name: str, namespace: str, image: str = "example.com/app:v1.2.3", **container: Any) -> dict:
+    pod = {"metadata": {"labels": {"app": name}}, "spec": {"containers": [{"name": name, "image": image, **container}]}}
+    return resource(
+        "apps/v1", kind, name, namespace, spec={"selector": {"matchLabels": {"app": name}}, "template": pod}
+    )
+
+
+def definition(plural: str, group: str, kind: str) -> dict:
+    spec = {"group": group, "names": {"kind": kind, "plural": plural}}
+    return resource("apiextensions.k8s.io/v1", "CustomResourceDefinition", f"{plural}.{group}", spec=spec)
+
+
+def ready(is_ready: bool = True) -> list[dict]:
+    return [{"type": "Ready", "status": str(is_ready)}]
 
 
 def merge_patch(target: Any, patch: Any) -> Any:
@@ -32,80 +68,202 @@ def merge_patch(target: Any, patch: Any) -> Any:
     return merged
 
 
-def resource_name(kind: str) -> str:
-    return kind.lower().removesuffix("y") + ("es" if kind.endswith("s") else "ies" if kind.endswith("y") else "s")
+def key_of(item: dict) -> tuple[str, str, str]:
+    return item["kind"], item["metadata"].get("namespace", ""), item["metadata"]["name"]
 
 
 class FakeApi:
-    """Stands in for Kubectl. `controller` is called with each written object, and may set its status."""
+    """A cluster with the nodes node1 and node2, whose workloads get their pods at once.
 
-    def __init__(self) -> None:
-        self.objects: dict[str, Object] = {}
-        self.writes: list[str] = []
-        self.pods_start = True
-        self.has_pod_network = True
-        self.controller: Callable[[Object], None] = lambda _item: None
-        self.run = None
-        self.add(make("v1", "Namespace", "kube-system"))
+    `controllers` are called with each object that was applied or patched, and may set its status. `pod_status` is the
+    status of new pods. `errors` has messages that the next calls fail with, by a word in their arguments or input.
+    """
 
-    def problem(self) -> None:
-        return None
+    def __init__(self, directory: Path, capsys: pytest.CaptureFixture[str]) -> None:
+        self.directory, self.capsys = directory, capsys
+        self.objects: dict[tuple[str, str, str], dict] = {}
+        self.writes: list[tuple[str, str, str]] = []
+        self.controllers: list[Callable[[dict], None]] = []
+        self.errors: dict[str, list[str]] = {}
+        self.pod_status = {"phase": "Running", "conditions": ready(), "hostIP": "127.0.0.1"}
+        self.pod_log = ""
+        for name in ("kubectl", "kubeconfig"):
+            (directory / name).touch()
+        self.add(resource("v1", "Namespace", "kube-system"), resource("v1", "Namespace", "default"))
+        for name in ("node1", "node2"):
+            status = {"conditions": ready(), "nodeInfo": {"bootID": "first", "kubeletVersion": "v1.35.7+rke2r1"}}
+            self.add(resource("v1", "Node", name, spec={}, status=status))
 
-    def nodes(self) -> list[SimpleNamespace]:
-        return [SimpleNamespace(name="server1", ready=True, network=self.has_pod_network)]
+    # --- for tests
 
-    def add(self, item: Object) -> Object:
-        """Store an object without validating it, as another client would."""
-        item = merge_patch(item, {"metadata": {"generation": 1, "uid": title(item)}})
-        if item["kind"] in WORKLOADS:
-            ready = int(self.pods_start)
-            counts = {"readyReplicas": ready, "updatedReplicas": 1, "numberReady": ready, "updatedNumberScheduled": 1}
-            item["status"] = {"observedGeneration": 1, "desiredNumberScheduled": 1, **counts}
-        self.controller(item)
-        self.objects[title(item)] = item
-        return item
+    def add(self, *items: dict) -> None:
+        """Create or replace objects, as another client of the API would."""
+        for item in map(deepcopy, items):
+            self._check_kind(item)
+            kind, namespace, _name = key_of(item)
+            if namespace and ("Namespace", "", namespace) not in self.objects:
+                raise ApiError(f'Error from server (NotFound): namespaces "{namespace}" not found')
+            old = self.objects.get(key_of(item), {})
+            if kind == "StorageClass" and old and old.get("parameters") != item.get("parameters"):
+                raise ApiError("parameters: Forbidden: updates to parameters are forbidden")
+            now = datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+            defaults = {"uid": str(uuid.uuid4()), "creationTimestamp": now, "generation": 1}
+            item["metadata"] = {**defaults, **old.get("metadata", {}), **item["metadata"]}
+            if kind == "Service":
+                item["spec"]["clusterIP"] = "198.51.100.10"
+            if item.get("data") == {}:
+                del item["data"]
+            self.objects[key_of(item)] = item
+            if kind in ("Deployment", "DaemonSet"):
+                self._start_pods(item)
+            for controller in self.controllers:
+                controller(item)
 
-    def defined_kinds(self) -> list[str]:
+    def get(self, kind: str, name: str, namespace: str = "") -> dict:
+        return self.objects[kind, namespace, name]
+
+    def names(self, kind: str) -> list[str]:
+        return sorted(name for own_kind, _namespace, name in self.objects if own_kind == kind)
+
+    def warn(self, item: dict, message: str) -> None:
+        """Add a Warning event about an object."""
+        body = {"type": "Warning", "message": message, "involvedObject": {"uid": item["metadata"]["uid"]}}
+        self.add(resource("v1", "Event", str(uuid.uuid4()), item["metadata"].get("namespace", "default"), **body))
+
+    def module(self, name: str, check: bool = False, **arguments: Any) -> dict[str, Any]:
+        """Run a module of the collection in this process, and return its result."""
+        paths = {option: str(self.directory / option) for option in ("kubectl", "kubeconfig")}
+        code = importlib.import_module(f"ansible_collections.slipway.cluster.plugins.modules.{name}")
+        with patch_module_args({**paths, **arguments, "_ansible_check_mode": check}), pytest.raises(SystemExit):
+            code.main()
+        return module_result(self.capsys.readouterr().out)
+
+    # --- the command line
+
+    def run_command(self, command: list[str], data: str = "") -> tuple[int, str, str]:
+        if command == ["ip", "-json", "address"]:
+            return 0, json.dumps([{"ifname": "eth0", "addr_info": [{"local": "192.0.2.21", "prefixlen": 24}]}]), ""
+        assert command[0] == str(self.directory / "kubectl")
+        for word, messages in self.errors.items():
+            if messages and word in " ".join([*command[2:], data]):
+                return 1, "", messages.pop(0)
+        words, flags, arguments = [], {}, iter(command[1:])
+        for argument in arguments:
+            if argument in (*VALUE_FLAGS, "-p"):
+                flags[argument] = next(arguments)
+            elif argument.startswith("-"):
+                assert "=" in argument or argument in SWITCHES, argument
+                flag, _equals, flags[flag] = argument.partition("=")
+            else:
+                words.append(argument)
+        handlers = {"get": self._get, "apply": self._apply, "delete": self._delete, "patch": self._patch}
+        handlers.update(create=self._parse, logs=lambda words, flags, items: self.pod_log)
+        items = json.loads(data)["items"] if flags.get("-f") == "-" else []
+        try:
+            for item in items:
+                self._check_kind(item)
+                if words[0] != "get":
+                    self.writes.append((words[0], item["kind"], item["metadata"]["name"]))
+            output = handlers[words[0]](words[1:], flags, items)
+        except ApiError as error:
+            return 1, "", str(error)
+        return 0, output if isinstance(output, str) else json.dumps({"kind": "List", "items": output}), ""
+
+    def _definitions(self) -> list[str]:
         specs = [item["spec"] for item in self.objects.values() if item["kind"] == "CustomResourceDefinition"]
         return [f"{spec['group']}/{spec['names']['kind']}" for spec in specs]
 
-    def call(self, command: str, *arguments: str, text: str = "", **_options: Any) -> str:
-        if command == "create":
-            return "".join(map(json.dumps, yaml.safe_load_all(Path(arguments[-1]).read_text())))
-        if arguments[0] == "customresourcedefinitions":
-            return " ".join(self.defined_kinds())
-        if text:
-            items = [self.handle(command, item, arguments) for item in json.loads(text)["items"]]
+    def _check_kind(self, item: dict) -> None:
+        group = item["apiVersion"].rpartition("/")[0]
+        if "." in group and not group.endswith(".k8s.io") and f"{group}/{item['kind']}" not in self._definitions():
+            raise ApiError(f'no matches for kind "{item["kind"]}" in version "{item["apiVersion"]}"')
+
+    def _get(self, words: list[str], flags: dict, items: list[dict]) -> str | list[dict]:
+        if items:
+            assert "--ignore-not-found" in flags
+            return [self.objects[key_of(item)] for item in items if key_of(item) in self.objects] or ""
+        if "--output" in flags:
+            assert words == ["customresourcedefinitions"]
+            return " ".join(self._definitions())
+        if flags["-o"] == "name":
+            return "\n".join(
+                item["metadata"]["name"] for item in self._list(words[0], flags) if key_of(item)[2] == words[1]
+            )
+        return self._list(words[0], flags)
+
+    def _list(self, plurals: str, flags: dict) -> list[dict]:
+        kinds = []
+        for name in plurals.split(","):
+            plural, _dot, group = name.partition(".")
+            if group and not group.endswith(".k8s.io") and name not in self.names("CustomResourceDefinition"):
+                raise ApiError(f'error: the server doesn\'t have a resource type "{plural}"')
+            kinds.append(PLURALS.get(plural) or plural.removesuffix("s"))
+        label, equals, value = flags.get("-l", "").partition("=")
+        matching = []
+        for (kind, namespace, _name), item in self.objects.items():
+            labels = item["metadata"].get("labels", {})
+            in_scope = "--all-namespaces" in flags or namespace in ("", flags.get("-n", "default"))
+            has_label = not label or (labels.get(label) == value if equals else label in labels)
+            if kind.lower() in kinds and in_scope and has_label:
+                matching.append(item)
+        return matching
+
+    def _parse(self, words: list[str], flags: dict, items: list[dict]) -> str:
+        assert flags["--dry-run"] == "client"
+        documents = list(yaml.safe_load_all(Path(flags["-f"]).read_bytes()))
+        for document in documents:
+            if document["kind"] not in CLUSTER_SCOPED:
+                document["metadata"].setdefault("namespace", flags["-n"])
+        return "\n".join(map(json.dumps, documents))
+
+    def _apply(self, words: list[str], flags: dict, items: list[dict]) -> list[dict]:
+        self.add(*items)
+        return [self.objects[key_of(item)] for item in items]
+
+    def _patch(self, words: list[str], flags: dict, items: list[dict]) -> str:
+        patch = json.loads(flags.get("--patch") or flags["-p"])
+        assert ("status" in patch) == (flags.get("--subresource") == "status")
+        for key in map(key_of, items) if items else [(words[0].title(), "", words[1])]:
+            if key not in self.objects:
+                raise ApiError(f'Error from server (NotFound): "{key[2]}" not found')
+            self.objects[key] = merge_patch(self.objects[key], patch)
+            for controller in self.controllers:
+                controller(self.objects[key])
+        return ""
+
+    def _delete(self, words: list[str], flags: dict, items: list[dict]) -> str:
+        assert "--ignore-not-found" in flags
+        for key in map(key_of, items):
+            if key in self.objects:
+                self._remove(self.objects[key], "--force" in flags)
+        return ""
+
+    def _remove(self, item: dict, force: bool = False) -> None:
+        if item["metadata"].get("finalizers"):
+            raise ApiError(f"error: timed out waiting for the condition on {item['metadata']['name']}")
+        node = item["spec"].get("nodeName") if item["kind"] == "Pod" else None
+        if node and not force and self.get("Node", node)["status"]["conditions"] != ready():
+            return  # only the kubelet confirms that a pod has ended
+        for other in list(self.objects.values()):
+            owned = {"uid": item["metadata"]["uid"]} in other["metadata"].get("ownerReferences", [])
+            inside = item["kind"] == "Namespace" and key_of(other)[1] == item["metadata"]["name"]
+            defined = item["kind"] == "CustomResourceDefinition" and other["kind"] == item["spec"]["names"]["kind"]
+            if (owned or inside or defined) and key_of(other) in self.objects:
+                self._remove(other)
+        del self.objects[key_of(item)]
+
+    def _start_pods(self, item: dict) -> None:
+        nodes = self.names("Node") if item["kind"] == "DaemonSet" else ["node1"]
+        _kind, namespace, name = key_of(item)
+        template = item["spec"]["template"]
+        metadata = {**template["metadata"], "ownerReferences": [{"uid": item["metadata"]["uid"]}]}
+        for node in nodes:
+            spec = {**template["spec"], "nodeName": node}
+            self.add(resource("v1", "Pod", f"{name}-{node}", namespace, metadata, spec=spec, status=self.pod_status))
+        wanted = len(nodes)
+        running = wanted if self.pod_status["conditions"] == ready() else 0
+        if item["kind"] == "DaemonSet":
+            status = {"desiredNumberScheduled": wanted, "updatedNumberScheduled": wanted, "numberReady": running}
         else:
-            items = self.list(arguments)
-        return json.dumps({"kind": "List", "items": [item for item in items if item]})
-
-    def list(self, arguments: tuple[str, ...]) -> list[Object]:
-        resources = [name.partition(".")[0] for name in arguments[0].split(",")]
-        items = [item for item in self.objects.values() if resource_name(item["kind"]) in resources]
-        options = dict(zip(arguments, arguments[1:]))
-        if "-n" in options:
-            items = [item for item in items if item["metadata"].get("namespace") == options["-n"]]
-        if "-l" in options:
-            items = [item for item in items if options["-l"] in item["metadata"].get("labels", {})]
-        return items
-
-    def handle(self, command: str, item: Object, arguments: tuple[str, ...]) -> Object | None:
-        name, group = title(item), item["apiVersion"].rpartition("/")[0]
-        if "." in group and not group.endswith(".k8s.io") and f"{group}/{item['kind']}" not in self.defined_kinds():
-            raise KubeError(command, f'no matches for kind "{item["kind"]}"')
-        current = self.objects.get(name)
-        if command == "get":
-            return current
-        self.writes.append(f"{command} {name}")
-        if command == "delete":
-            return self.objects.pop(name, None)
-        if command == "patch":
-            return self.add(merge_patch(current, json.loads(arguments[0].removeprefix("--patch="))))
-        assert command == "apply", command
-        namespace = item["metadata"].get("namespace")
-        if namespace and f"Namespace {namespace}" not in self.objects:
-            raise KubeError(command, f'namespaces "{namespace}" not found')
-        if current and item["kind"] == "StorageClass" and current.get("parameters") != item.get("parameters"):
-            raise KubeError(command, "parameters: Invalid value: updates to parameters are forbidden")
-        return self.add(copy.deepcopy(item))
+            status = {"replicas": wanted, "updatedReplicas": wanted, "readyReplicas": running}
+        item["status"] = {**status, "observedGeneration": item["metadata"]["generation"]}
