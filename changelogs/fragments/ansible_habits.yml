@@ -10,5 +10,7 @@ minor_changes:
 bugfixes:
   - playbooks - provision VMs from images that have to be downloaded.
   - playbooks - support ansible-core 2.21 and 2.22.
+  - patch - fail when the package manager cannot list the updates, instead of reporting that there are none.
+  - mirror - render templates in ``pxe_server_profiles``, and name a mirror host that failed.
   - playbooks - report files that a mirror lacks before any change, and do not retry a download that returns 404.
   - playbooks - report an unset ``slipway_proxmox.pool`` instead of asking for privileges on all VMs.

@@ -276,4 +276,6 @@ def line(shown: Mapping[str, Any]) -> str:
         # In steps, as each new line is one more in somebody's log.
         percent = "" if shown["percent"] is None else f" {shown['percent'] // 20 * 20} %"
         parts.append(f"{shown['stage']}{percent}")
-    return f"{shown['name'] or shown['mac']}: {', '.join(parts)}"
+    # The installer's text can contain line breaks, and readers of the summary expect one line per machine.
+    status = " ".join(", ".join(parts).split())
+    return f"{shown['name'] or shown['mac']}: {status}"

@@ -110,9 +110,11 @@ def call(url: str, method: str, request: bytes, context: ssl.SSLContext, timeout
         with stream:
             while True:
                 head = stream.read(9)
-                if len(head) < 9 or head[3] in (RESET, GO_AWAY):
+                length = int.from_bytes(head[:3], "big")
+                payload = stream.read(length)
+                if len(head) < 9 or len(payload) < length or head[3] in (RESET, GO_AWAY):
                     raise OSError(f"{place.netloc} has ended the connection without an answer")
-                kind, flags, payload = head[3], head[4], stream.read(int.from_bytes(head[:3], "big"))
+                kind, flags = head[3], head[4]
                 if kind == SETTINGS and not flags & ACKNOWLEDGED:
                     connection.sendall(_frame(SETTINGS, ACKNOWLEDGED, 0))
                 elif kind == DATA:

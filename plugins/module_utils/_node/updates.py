@@ -25,6 +25,8 @@ TOOLS = {
         r"dnf --quiet --cacheonly repoquery --upgrades --latest-limit=1 --queryformat %{name}\n", r"\S",
     ),
 }  # fmt: skip
+# Exit codes that zypper(8) lists as ZYPPER_EXIT_INF_* and that can accompany a complete list of updates.
+ZYPPER_INFORMATIONAL = (100, 101, 102, 103, 106)
 # Relatives of RHEL say nothing of a reboot. Nothing else brings these into use everywhere.
 RPMS = ("glibc", "linux-firmware", "microcode_ctl", "openssl-libs", "systemd", "dbus-broker")
 
@@ -67,7 +69,15 @@ def look(run: host.RunCommand, refresh: bool) -> dict[str, Any]:
         again, show, line = TOOLS[tool]
         if refresh:
             read_lists(run, again)
-        count = len(re.findall(f"^{line}", run(show.split())[1], re.M))
+        code, out, error = run(show.split())
+        succeeded = code == 0 or (tool == "transactional-update" and code in ZYPPER_INFORMATIONAL)
+        # Without a refresh, the package lists may be missing, and callers need only the reboot facts.
+        if refresh and not succeeded:
+            raise SettingsError(
+                f"Unable to list the pending updates: {(error or out).strip()}",
+                way_out=f"Hint: run `{show}` on the host, and fix the error that it reports.",
+            )
+        count = len(re.findall(f"^{line}", out, re.M))
     wanted = reboot_wanted(run)["wanted"]
     return {"tool": {"apt-get": "apt"}.get(tool, tool), "updates": count, "reboot": wanted, "age": int(age())}
 
@@ -79,6 +89,6 @@ def read_lists(run: host.RunCommand, command: str, timeout: int = 600) -> None:
         code, out, error = run(command.split())
         if not code:
             return
-        if "lock" not in error or time.monotonic() > deadline:
+        if not re.search(r"\block", error) or time.monotonic() > deadline:
             raise SettingsError(f"Unable to read the package lists again: {(error or out).strip()}")
         time.sleep(2)
