@@ -10,6 +10,7 @@ minor_changes:
 bugfixes:
   - playbooks - provision VMs from images that have to be downloaded.
   - playbooks - support ansible-core 2.21 and 2.22.
+  - playbooks - create the directories of ``slipway_kubeconfig`` and ``slipway_report_file``.
   - patch - fail when the package manager cannot list the updates, instead of reporting that there are none.
   - mirror - render templates in ``pxe_server_profiles``, and name a mirror host that failed.
   - playbooks - report files that a mirror lacks before any change, and do not retry a download that returns 404.

@@ -71,10 +71,24 @@ def write_private_file(run: Run, name: str, text: str) -> str:
     if not path.is_file() or path.read_text(encoding="utf-8") != text:
         run.changed = True
         if not run.is_check:
-            path.touch(mode=0o600)
-            path.chmod(0o600)
-            path.write_text(text, encoding="utf-8")
+            _write_file(path, text, private=True)
     return str(path)
+
+
+def _write_file(path: Path, text: str, private: bool = False) -> None:
+    """Write a file that the user has named, and create its directory. A private file gets the mode 0600."""
+    try:
+        path.parent.mkdir(parents=True, exist_ok=True)
+        if private:
+            path.touch(mode=0o600)
+            if path.is_file():  # never change the mode of a directory or of /dev/null
+                path.chmod(0o600)
+        path.write_text(text, encoding="utf-8")
+    except OSError as error:
+        raise Refusal(
+            f"Unable to write {path} on the controller: {error.strerror}. Hint: choose the path of a file that you may"
+            " write, and run the playbook again."
+        ) from error
 
 
 def _single_holder(run: Run, balancers: list[str]) -> str:
@@ -122,7 +136,7 @@ def write_report(run: Run, report: dict[str, Any]) -> None:
     name = run.variable("slipway_report_file")
     if name:
         text = json.dumps(report, indent=4, sort_keys=True, default=str) + "\n"
-        Path(real_path(name)).write_text(text, encoding="utf-8")
+        _write_file(Path(real_path(name)), text)
 
 
 def _report(run: Run, phases: list[dict[str, Any]]) -> dict[str, Any]:
