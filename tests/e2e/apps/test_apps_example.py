@@ -12,11 +12,7 @@ from tests.e2e.apps.apps_lab import ADDRESS, BY_ADDRESS, BY_NAME, GIT, INNER, PA
 from tests.lab import git_server
 from tests.lab.cluster import NEW
 
-pytestmark = [
-    pytest.mark.lab,
-    pytest.mark.long,
-    pytest.mark.skipif(not shutil.which("micromamba"), reason="micromamba, which fetches Traefik, is not installed"),
-]
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 TARGET = "http://git.default:3000/private-inner.git"
 KINDS = "daemonsets,services,networkpolicies,persistentvolumeclaims,persistentvolumes"
 

@@ -16,6 +16,7 @@ from pathlib import Path
 
 import yaml
 
+from tests.blackbox.artifacts import build_tarball
 from tests.functional.awx.conftest import PROJECT
 from tests.functional.pve_modules.helpers import SECRET, TOKEN, USER
 from tests.lab.awx import rules
@@ -163,9 +164,11 @@ def test_from_the_playbook_to_a_job(simulator, awx, project, tmp_path):
 
 def test_the_execution_environment(builder, tmp_path):
     """What ansible-builder makes of the example, without building the image."""
+    project = shutil.copytree(PROJECT, tmp_path / "project")
+    tarball = shutil.copy(build_tarball(), project / "slipway-cluster.tar.gz")
     done = subprocess.run(
         [str(builder), "create", "--context", str(tmp_path / "context")],
-        cwd=PROJECT,
+        cwd=project,
         capture_output=True,
         text=True,
         check=False,
@@ -174,7 +177,8 @@ def test_the_execution_environment(builder, tmp_path):
     steps = (tmp_path / "context/Dockerfile").read_text()
     assert "python3.12" in steps and "ansible-core" in steps
     asked = yaml.safe_load((tmp_path / "context/_build/requirements.yml").read_text())
-    assert [each["name"] for each in asked["collections"]] == ["slipway.cluster"]
+    (collection,) = asked["collections"]
+    assert (tmp_path / "context/_build" / collection["name"]).read_bytes() == tarball.read_bytes()
     told = subprocess.run(
         [str(builder), "introspect", str(TOP / "collections")], capture_output=True, text=True, check=True
     ).stdout
