@@ -52,7 +52,7 @@ def test_bios_from_power_on_to_verified_ssh(lab: BootLab) -> None:
     machine.more_disks = [other]
     lab.arm(machine, "192.0.2.51", disk={"serial": machine.serial_number})
     machine.start()
-    found = lab.wait(machine, "done", 1200)
+    found = lab.wait(machine, "done", 600)
     assert found["hostname"] == "metal1"
     said = lab.ssh("192.0.2.51", found["host_keys"], "hostname; sudo blockdev --getsize64 /dev/vda3")
     name, size = said.splitlines()
