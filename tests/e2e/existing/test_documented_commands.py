@@ -3,8 +3,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import shutil
 from collections.abc import Iterator
+from typing import Literal
 
 import pytest
 
@@ -15,17 +17,20 @@ from tests.lab.cluster import TOP, Lab, fresh_folder
 
 pytestmark = pytest.mark.lab
 SERVERS = ["mini1", "mini2", "mini3"]
+NODES = [*SERVERS, "pc4"]
 
 
-# test_existing.py runs k3s with the newest ansible-core.
-@pytest.fixture(params=[("rke2", None), ("k3s", "2.16")], ids=["rke2-newest-core", "k3s-oldest-core"])
-def guide(request: pytest.FixtureRequest) -> Iterator[ExistingHostsGuide]:
-    """The guide, with the collection installed, the inventory saved and its four hosts running."""
-    lab, (distribution, core) = Lab(), request.param
+@contextlib.contextmanager
+def follow_readme(distribution: Literal["rke2", "k3s"], core: str | None = None) -> Iterator[ExistingHostsGuide]:
+    """Start the README's four hosts, install the collection and save the inventory.
+
+    `core` selects a release of ansible-core instead of the newest one.
+    """
+    lab = Lab()
     log = fresh_folder(TOP / f"build/test/documented-{distribution}") / "commands.log"
     urls = download_urls(releases=new_user.RELEASES_URL, distribution=distribution)
     with new_user.create(lab, log, core) as user:
-        guide = ExistingHostsGuide(user, {"ansible_user": "admin", **urls}, distribution)
+        guide = ExistingHostsGuide(user, urls, distribution)
         try:
             for name, address in guide.hosts.items():
                 lab.call("direct", name, "--address", address, quiet=True)
@@ -39,26 +44,33 @@ def guide(request: pytest.FixtureRequest) -> Iterator[ExistingHostsGuide]:
             shutil.rmtree(user.home)
 
 
-def test_build_shrink_and_destroy_a_cluster(guide: ExistingHostsGuide) -> None:
-    lab = Lab()
-    binary = f"/usr/local/bin/{guide.distribution}"
+def hosts_with_rke2() -> list[str]:
+    return [name for name in NODES if Lab().on(name, "find /usr/local/bin -name rke2")]
 
-    def hosts_with_kubernetes() -> list[str]:
-        return [name for name in guide.hosts if lab.on(name, f"find {binary} 2>/dev/null; true")]
 
-    guide.check()
-    assert hosts_with_kubernetes() == []
+def test_rke2_is_built_shrunk_and_destroyed_with_the_newest_ansible_core() -> None:
+    with follow_readme("rke2") as guide:
+        guide.check()
+        assert hosts_with_rke2() == []
 
-    _site, get_nodes = guide.readme_site()
-    assert node_states(get_nodes) == dict.fromkeys([*SERVERS, "pc4"], "Ready")
-    assert f"+{guide.distribution}" in get_nodes.output
+        _site, get_nodes = guide.readme_site()
+        assert node_states(get_nodes) == dict.fromkeys(NODES, "Ready")
+        assert hosts_with_rke2() == NODES
 
-    guide.delete_host()
-    assert hosts_with_kubernetes() == SERVERS
+        guide.delete_host()
+        assert hosts_with_rke2() == SERVERS
 
-    site, get_nodes = guide.site()
-    assert node_states(get_nodes) == dict.fromkeys(SERVERS, "Ready")
-    assert [host for host, recap in new_user.play_recap(site).items() if recap.changed] == []
+        site, get_nodes = guide.site()
+        assert node_states(get_nodes) == dict.fromkeys(SERVERS, "Ready")
+        assert [host for host, recap in new_user.play_recap(site).items() if recap.changed] == []
 
-    guide.destroy()
-    assert hosts_with_kubernetes() == []
+        guide.destroy()
+        assert hosts_with_rke2() == []
+
+
+def test_k3s_is_built_with_the_oldest_ansible_core() -> None:
+    """test_existing.py runs k3s, including its removal, with the newest ansible-core."""
+    with follow_readme("k3s", core="2.16") as guide:
+        _site, get_nodes = guide.readme_site()
+        assert node_states(get_nodes) == dict.fromkeys(NODES, "Ready")
+        assert get_nodes.output.count("+k3s") == len(NODES)

@@ -37,7 +37,7 @@ status) {lab} status | grep -q 'pc4 .*runs' && echo on || echo off ;;
 esac"""
 
 
-# `make test` has an hour, and its other flows are all RKE2's.
+# In CI, test_documented_commands.py covers RKE2 on existing hosts.
 @pytest.fixture(scope="module", params=[pytest.param("existing", marks=pytest.mark.long), "k3s"])
 def home(request):
     print(f"replay with SLIPWAY_SEED={SEED}")

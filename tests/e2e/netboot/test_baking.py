@@ -92,11 +92,15 @@ def bakery() -> Iterator[Bakery]:
             found.lab.call("down")
 
 
-def test_bake_makes_a_template_and_a_profile_also_when_it_is_killed(bakery: Bakery) -> None:
+@pytest.mark.long
+def test_site_and_check_mode_bake_nothing_and_bake_is_killed(bakery: Bakery) -> None:
     bakery.refused("it is not baked for PVE node pve1 yet -> run bake first", "site")
     assert "for pve1, the boot server" in bakery.good("bake", "--check").output
     assert bakery.vms == {}
     bakery.kill("bake", "TASK [Take out all that makes it unique]")
+
+
+def test_bake_makes_a_template_and_a_profile(bakery: Bakery) -> None:
     assert "profile prod.node of the boot server" in " ".join(bakery.good("bake").output.split())
     ((name, template),) = bakery.vms.items()
     assert template["conf"]["template"] and bakery.entries == []
@@ -109,6 +113,7 @@ def test_bake_makes_a_template_and_a_profile_also_when_it_is_killed(bakery: Bake
     assert bakery.good("bake").changed == 0
 
 
+@pytest.mark.long
 def test_agents_join_without_ssh_and_without_any_source(bakery: Bakery) -> None:
     nowhere = "http://192.0.2.1:9"
     away = {"rke2": {**bakery.release, "artifact_url": nowhere}, "release_check": False, "proxy": {"packages": nowhere}}
