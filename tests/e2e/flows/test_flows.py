@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The verbs in the lab, as users run them. Ordered: each test goes on with the cluster that the one before left.
 
-Run by tests/tools/flows (make test STAGE=flows), which starts with `make demo` and ends with `make demo-down`.
+Run by tests/tools/flows (make test-e2e STAGE=flows), which starts with `make demo` and ends with `make demo-down`.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Upgrades, reboots and updates in the lab, while a watcher counts the servers that are down.
 
-Each makes its own cluster in the older release and brings it to the newer one. `make test` runs the small one.
+Each makes its own cluster in the older release and brings it to the newer one. `make test-e2e` runs the small one.
 """
 
 from __future__ import annotations
