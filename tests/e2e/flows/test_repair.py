@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Machines that are not well, in the lab: restarted, rebooted, put into quarantine, replaced, or rather left alone.
 
-`make test-e2e` runs one case on the small cluster that the flows before it have left; what is marked long makes its own.
+`make test-e2e` runs one case, on the small cluster that earlier tests have left. Long tests build their own.
 """
 
 from __future__ import annotations

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""backup and restore in the lab: the small cluster in `make test-e2e`, lost servers and killed runs in `make test-long`."""
+"""backup and restore in the lab. `make test-e2e` uses the small cluster; long tests lose servers and kill runs."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Machines in QEMU boot from a boot server that setup_control_server.yml has made on a real Debian.
 
-`make test-e2e` installs one by BIOS; the rest is `long`. How firmware, UEFI's too, finds the server is for test_firmware.
+`make test-e2e` installs one with BIOS; the other tests are long. test_firmware.py covers how firmware finds the server.
 """
 
 from __future__ import annotations
