@@ -66,6 +66,8 @@ def enter(playbook: str, templar: Any) -> str:
             executor.set_limit([NO_HOSTS])
             return NO_HOSTS
     executor.set_limit(None)
+    for file in inventory_layout.ignored_variable_files(context.CLIARGS["args"], _inventory_sources()):
+        Display().warning(f"Ansible does not apply {file} to imported playbooks. Hint: move it next to the inventory.")
     inventory = _Inventory(executor, templar)
     inventory.share_cluster_variables(playbook)
     inventory.check_layout(playbook)
@@ -83,16 +85,24 @@ def leave() -> str:
     return NO_HOSTS
 
 
+def _inventory_sources() -> list[str]:
+    return [str(source) for source in context.CLIARGS.get("inventory") or []]
+
+
 def _base_command(with_mode: bool) -> str:
     """Return the user's command line up to the playbook name, for hints.
 
-    Extra variables are left out because they can hold secrets. `with_mode` keeps --check and --diff.
+    Files of extra variables are kept. Inline ones are left out because they can hold secrets. `with_mode` keeps --check
+    and --diff.
     """
     default_sources = C.config.get_config_value("DEFAULT_HOST_LIST")
     words = ["ansible-playbook"]
-    for source in map(str, context.CLIARGS.get("inventory") or []):
+    for source in _inventory_sources():
         if source not in default_sources:
             words += ["-i", source if "," in source else os.path.relpath(source)]
+    for extra_vars in map(str, context.CLIARGS.get("extra_vars") or []):
+        if extra_vars.startswith("@"):
+            words += ["-e", f"@{os.path.relpath(extra_vars[1:])}"]
     if with_mode:
         words += [f"--{mode}" for mode in ("check", "diff") if context.CLIARGS.get(mode)]
     return shlex.join([*words, "slipway.cluster"])
@@ -253,8 +263,9 @@ class _Inventory:
             raise Refused(inventory_layout.missing_inventory_error(playbook))
         servers = {host for group in limit.SERVER_GROUPS.values() for host in self.groups.get(group, ())}
         hosts = [host for host in hosts if host not in servers and not self._is_managed(host)]
-        if error := inventory_layout.layout_error(self.groups, hosts, variables):
+        distribution = "k3s" if self.controller.get("slipway_distribution") == "k3s" else "rke2"
+        if error := inventory_layout.layout_error(self.groups, hosts, variables, distribution):
             raise Refused(error)
         if "slipway_classes" not in variables:
-            for group, ours in inventory_layout.foreign_groups(self.groups).items():
+            for group, ours in inventory_layout.foreign_groups(self.groups, distribution).items():
                 Display().warning(f"Ignoring the group {group}. Hint: put its hosts into {ours} if they are nodes.")

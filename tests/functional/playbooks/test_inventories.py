@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 
 import pytest
@@ -38,6 +39,21 @@ def test_group_vars_of_a_group_without_hosts(pve, tmp_path):
     result = run_play(tmp_path, write_inventory(tmp_path, {"k8s": {}}), "slipway.cluster.preflight", "--limit", "all")
     assert result.returncode == 0, output(result)
     assert "home-agent2" in result.stdout
+
+
+def test_group_vars_that_ansible_ignores_next_to_a_wrapper_playbook(pve, tmp_path):
+    for directory in ("inventory/group_vars", "group_vars"):
+        (tmp_path / directory).mkdir(parents=True)
+    (tmp_path / "inventory/group_vars/all.yml").write_text(yaml.safe_dump(vm_cluster(pve)))
+    write_inventory(tmp_path / "inventory", {"all": {}})
+    (tmp_path / "group_vars/all.yml").write_text("slipway_kured: {enabled: false}\n")
+    (tmp_path / "group_vars/web.yml").write_text("http_port: 80\n")
+    (tmp_path / "wrapper.yml").write_text("- import_playbook: slipway.cluster.preflight\n")
+    result = run_play(tmp_path, "-i", "inventory/inventory.yml", "wrapper.yml")
+    assert result.returncode == 0, output(result)
+    assert re.findall(r"does not apply (\S+)", " ".join(result.stderr.split())) == ["group_vars/all.yml"]
+    # run_play passes vars.json. Without it, the suggested command could build a different cluster.
+    assert "ansible-playbook -i inventory/inventory.yml -e @vars.json slipway.cluster.site" in result.stdout
 
 
 def test_a_disagreement_names_the_hosts_and_no_value(tmp_path):

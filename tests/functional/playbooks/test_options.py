@@ -83,10 +83,10 @@ def test_only_a_selected_host_has_to_be_reachable(tmp_path):
 @pytest.mark.parametrize(
     ("playbook", "options", "phrase"),
     [
-        ("backup", ["--limit", "home-server1", "--check"], "-i inventory.yml --check slipway.cluster.backup"),
+        ("backup", ["--limit", "home-server1", "--check"], "-i inventory.yml -e @vars.json --check slipway.cluster.backup"),
         ("pool", ["-e", "slipway_limit=rack1"], "cannot honor slipway_limit rack1"),
         ("site", ["--limit", "localhost"], "--limit localhost selects no host of the cluster home"),
-        ("site", ["--tags", "kubeconfig"], "-i inventory.yml slipway.cluster.verify"),
+        ("site", ["--tags", "kubeconfig"], "-i inventory.yml -e @vars.json slipway.cluster.verify"),
         ("setup_proxmox", ["--skip-tags", "always"], "--skip-tags always cannot be honored"),
         ("awx", ["--start-at-task", "Write the report"], "cannot honor --start-at-task"),
         ("verify", [], "verify has nothing to work on"),

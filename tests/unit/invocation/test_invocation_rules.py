@@ -68,6 +68,7 @@ def test_a_template_that_fails_is_left_to_ansible():
 def test_foreign_groups_count_only_if_their_hosts_are_left_out():
     groups = {"rke2_server": ["a"], "masters": ["a"], "kube_node": ["b"], "webservers": ["c"]}
     assert foreign_groups(groups) == {"kube_node": "rke2_agent"}
+    assert foreign_groups(groups, "k3s") == {"kube_node": "k3s_agent"}
 
 
 def outermost_play(path, index):

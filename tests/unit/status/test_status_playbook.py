@@ -63,7 +63,7 @@ def test_nothing_there_yet(status, tmp_path):
     assert document["health"] == "healthy" and "prod: not built yet" in text
     assert [step["verb"] for step in document["site"] if step["machine"] == "prod-agent1"] == ["create", "join"]
     assert "create prod-server1: 4 cores, 8192 MiB, 64 GiB, on pve1 as VMID" in text
-    assert document["next"] == ["ansible-playbook -i localhost, slipway.cluster.site"]
+    assert document["next"] == ["ansible-playbook -i localhost, -e @vars.json slipway.cluster.site"]
     assert "prod-server1" in (tmp_path / "status.html").read_text()
 
 
