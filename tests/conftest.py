@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import os
 import sys
+import urllib.request
 from collections.abc import Generator
 from pathlib import Path
 
@@ -47,6 +48,12 @@ def no_proxy_for_tests() -> Generator[None]:
                 patch.setenv(conda.PROXY_BACKUP_PREFIX + name, os.environ[name])
                 patch.delenv(name)
         yield
+
+
+@pytest.fixture(autouse=True)
+def default_url_opener() -> None:
+    """Undo Ansible's open_url from an earlier test, which replaces urllib's opener for the whole process."""
+    urllib.request.install_opener(None)
 
 
 def fail_if_skipped(report: pytest.TestReport | pytest.CollectReport) -> None:

@@ -34,16 +34,15 @@ INSTALLERS = (
     "py-rattler==0.30.0; python_version >= '3.10'",
     "py-rattler>=0.9; python_version < '3.10'",
 )
-# Runs in a process of its own, which can import py-rattler. Arguments: channel, cache, prefix, specs.
+# Runs in a process of its own, which can import py-rattler. Its arguments are those of main().
 RATTLER_SCRIPT = """
 import asyncio, os, pathlib, sys
 import rattler
 
-async def main(channel, cache, prefix, *specs):
-    cache = pathlib.Path(cache)
-    gateway = rattler.Gateway(cache_dir=cache / "repodata")
+async def main(channel, index_cache, package_cache, prefix, *specs):
+    gateway = rattler.Gateway(cache_dir=pathlib.Path(index_cache))
     records = await rattler.solve([channel], specs, gateway=gateway, virtual_packages=rattler.VirtualPackage.detect())
-    await rattler.install(records, prefix, cache_dir=cache / "packages", show_progress=False)
+    await rattler.install(records, prefix, cache_dir=pathlib.Path(package_cache), show_progress=False)
 
 asyncio.run(main(*sys.argv[1:]))
 os._exit(0)  # py-rattler's threads can crash the interpreter while it shuts down.
@@ -124,16 +123,18 @@ def installers() -> Path:
     return cached_directory("installers", inputs, "uv and py-rattler from PyPI", build)
 
 
-def install(prefix: Path, specs: Sequence[str]) -> None:
+def install(prefix: Path, specs: Sequence[str], package_cache: Path = CACHE / "conda" / "packages") -> None:
     """Install conda match specs, such as "python=3.14", with their dependencies into `prefix`.
 
-    The prefix cannot be moved afterwards. Raises CalledProcessError if solving or downloading fails.
+    Packages are unpacked in `package_cache` and linked from there. The prefix cannot be moved afterwards.
+    Raises CalledProcessError if solving or downloading fails.
     """
     environment = {**download_environment(), "PYTHONPATH": str(installers())}
     if "PIP_CERT" in environment:
         environment.setdefault("SSL_CERT_FILE", environment["PIP_CERT"])
     channel = os.environ.get("SLIPWAY_CONDA_CHANNEL", "conda-forge")
-    command = [sys.executable, "-c", RATTLER_SCRIPT, channel, str(CACHE / "conda"), str(prefix), *specs]
+    directories = [str(CACHE / "conda" / "repodata"), str(package_cache), str(prefix)]
+    command = [sys.executable, "-c", RATTLER_SCRIPT, channel, *directories, *specs]
     subprocess.run(command, env=environment, stdout=sys.stderr, check=True)
 
 

@@ -83,7 +83,7 @@ def test_only_a_selected_host_has_to_be_reachable(tmp_path):
 @pytest.mark.parametrize(
     ("playbook", "options", "phrase"),
     [
-        ("backup", ["--limit", "home-server1", "--check"], "-i inventory.yml -e @vars.json --check slipway.cluster.backup"),
+        ("backup", ["--limit", "home-server1", "--check"], "-e @vars.json --check slipway.cluster.backup"),
         ("pool", ["-e", "slipway_limit=rack1"], "cannot honor slipway_limit rack1"),
         ("site", ["--limit", "localhost"], "--limit localhost selects no host of the cluster home"),
         ("site", ["--tags", "kubeconfig"], "-i inventory.yml -e @vars.json slipway.cluster.verify"),

@@ -7,6 +7,7 @@ import json
 import os
 import shutil
 import subprocess
+import tempfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
@@ -64,7 +65,9 @@ def unpack(packages: Sequence[str], root: Path) -> None:
 def unpack_conda(packages: Sequence[str], root: Path) -> None:
     """Install packages from conda-forge, each given as NAME=VERSION, into a directory."""
     try:
-        conda.install(root, packages)
+        # Callers keep only a few binaries. The shared package cache would keep the rest, half a gigabyte.
+        with tempfile.TemporaryDirectory(dir=root.parent) as package_cache:
+            conda.install(root, packages, Path(package_cache))
     except subprocess.CalledProcessError as error:
         raise LabError(
             f"could not install {', '.join(packages)} from conda-forge. Hint: check the network and https_proxy"
