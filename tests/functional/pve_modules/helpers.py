@@ -34,6 +34,8 @@ ADMIN = {
     "api_token_id": "full",
     "api_token_secret": "5e1f0000-0000-4000-8000-00000000ad01",
 }
+# slipway_images for the example of tests/unit/spec_check, whose image the simulator does not have.
+EXAMPLE_IMAGES = {"debian12": {"volume": "local:import/debian13.qcow2"}}
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ3l8i7c0mCkBYmJcFq5h8X0w3m0T7x1c2v3b4n5m6q7 admin@example.com"
 
 

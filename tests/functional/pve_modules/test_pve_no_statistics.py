@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.functional.pve_modules.helpers import ADMIN, Lab, machine
+from tests.functional.pve_modules.helpers import ADMIN, EXAMPLE_IMAGES, Lab, machine
 from tests.lab.pve.state import GIB
 from tests.play import run_play
 from tests.unit.spec_check.example import SPEC
@@ -82,7 +82,7 @@ def test_the_verbs(silent: Lab, tmp_path: Path) -> None:
     spec = {
         **SPEC, "slipway_classes": one, "slipway_hosts": {}, "slipway_endpoint": {"mode": "none"},
         "slipway_ssh": {**SPEC["slipway_ssh"], "host_key_source": "accept_new"},
-        "slipway_proxmox_api": api, "slipway_release_check": False,
+        "slipway_proxmox_api": api, "slipway_release_check": False, "slipway_images": EXAMPLE_IMAGES,
     }  # fmt: skip
     config = Path(__file__).resolve().parents[3] / "ansible.cfg"
 

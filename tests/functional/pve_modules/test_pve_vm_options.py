@@ -11,7 +11,7 @@ from ansible_collections.slipway.cluster.plugins.module_utils._cluster.spec.plan
 from ansible_collections.slipway.cluster.plugins.module_utils._cluster.spec.vm import vm_options
 from ansible_collections.slipway.cluster.plugins.module_utils._proxmox.vm.options import VM_OPTIONS
 
-from tests.functional.pve_modules.helpers import ADMIN, machine
+from tests.functional.pve_modules.helpers import ADMIN, EXAMPLE_IMAGES, machine
 from tests.unit.spec_check.example import changed
 
 PROD = {"cluster": "prod", "vmid_start": 4000}
@@ -229,7 +229,7 @@ def test_a_change_whose_answer_is_lost(lab):
 
 def test_options_of_the_guest_agent_that_the_specification_passes_on(lab):
     """Databases want no freeze at a backup. Whoever sets that later changes it on machines that exist."""
-    spec = changed(hosts={}, classes__agent__count=1)
+    spec = changed(hosts={}, classes__agent__count=1, images=EXAMPLE_IMAGES)
     setting = "enabled=1,freeze-fs-on-backup=0"
 
     def provision(spec):

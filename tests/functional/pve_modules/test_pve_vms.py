@@ -13,7 +13,7 @@ from ansible_collections.slipway.cluster.plugins.module_utils._proxmox.vm import
 from ansible_collections.slipway.cluster.plugins.module_utils._proxmox.vm import desired as w
 from ansible_collections.slipway.cluster.plugins.module_utils._proxmox.vm import reconcile as apply
 
-from tests.functional.pve_modules.helpers import ADMIN, Lab, machine
+from tests.functional.pve_modules.helpers import ADMIN, EXAMPLE_IMAGES, Lab, machine
 from tests.lab.pve.server import Simulator
 from tests.lab.pve.state import Vm, Volume
 from tests.unit.spec_check.example import changed
@@ -292,7 +292,7 @@ def test_admin_sees_strangers_and_leaves_them_alone(lab):
 
 def test_more_machines_while_a_pve_node_is_down(lab):
     """Its statistics have ended, and with them the names of its VMs. Tags are still shown."""
-    spec = changed(hosts={}, classes__agent__count=3)
+    spec = changed(hosts={}, classes__agent__count=3, images=EXAMPLE_IMAGES)
 
     def look():
         return lab.ok("proxmox_vm_info", cluster="prod", config=True)["vms"]
