@@ -8,6 +8,7 @@ minor_changes:
   - playbooks - an unexpected exception names the phase and is reported as a bug.
   - plan - show the reboot window of kured.
 bugfixes:
+  - reboot, patch - a limit that selects one load balancer no longer reboots the others.
   - pxe_server - the installer starts when the boot server runs Debian 13.
   - playbooks - provision VMs from images that have to be downloaded.
   - playbooks - support ansible-core 2.21 and 2.22.

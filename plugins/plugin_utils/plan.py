@@ -178,10 +178,13 @@ def plan_rolling(run: Run) -> None:
     earlier = as_int(run.state["record"].get("reboot_since")) or 0
     begun = earlier if now - earlier < DAY else now
     changes = {vm["name"]: (vm.get("config") or {}).get("pending_changes") or {} for vm in run.state["existing"]}
+    # A limit that selects one load balancer gathers facts on all of them, but only the selected hosts may go down.
+    selected = [host["name"] for host in limit_machines(run.hosts, run.spec["limit"], run.cluster)]
+    facts = {name: state for name, state in run.registered("os_update_state").items() if name in selected}
     plan = rolling_plan(
         _cluster_view(run)[1],
         {host["name"]: host["role"] for host in run.hosts},
-        run.registered("os_update_state"),
+        facts,
         verb,
         since=now - begun,
         only_needed=run.spec["only_needed"],

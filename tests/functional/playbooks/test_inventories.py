@@ -56,6 +56,18 @@ def test_group_vars_that_ansible_ignores_next_to_a_wrapper_playbook(pve, tmp_pat
     assert "ansible-playbook -i inventory/inventory.yml -e @vars.json slipway.cluster.site" in result.stdout
 
 
+def test_facts_from_our_inventory_plugin_are_not_cluster_variables(tmp_path):
+    """For a VM that the user has created, the plugin sets slipway_node, which is also a cluster variable's name."""
+    servers = unreachable_hosts("pc1", "pc2", "pc3")
+    for number, variables in enumerate(servers["hosts"].values(), 1):
+        variables.update(slipway_vmid=100 + number, slipway_node=f"pve{number}")
+    variables = {"slipway_cluster": "home", "slipway_endpoint": {"vip": "127.0.0.10"}}
+    inventory = write_inventory(tmp_path, {"rke2_server": {**servers, "vars": variables}})
+    result = run_play(tmp_path, inventory, "slipway.cluster.preflight", slipway_release_check=False)
+    assert_refused(result, "pc1: it can't be reached")
+    assert "slipway_node" not in output(result)
+
+
 def test_a_disagreement_names_the_hosts_and_no_value(tmp_path):
     groups = {
         "all": {"vars": {"slipway_cluster": "home", "slipway_proxmox_api": {"api_password": "{{ password }}"}}},
