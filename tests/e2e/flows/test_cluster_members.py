@@ -122,6 +122,7 @@ def test_the_virtual_address_moves_and_comes_back(lab, verbs, undisturbed):
     assert lab.vip_holders(BALANCERS, VIP) == [holder]
 
 
+@pytest.mark.long
 def test_a_dead_server_is_replaced_under_its_old_name_and_the_quorum_kept(lab, verbs, undisturbed):
     lab.call("poweroff", "prod-server3")
     wait_for(lambda: not {n["name"]: n["ready"] for n in lab.nodes()}["prod-server3"], 90, "prod-server3 is NotReady")
