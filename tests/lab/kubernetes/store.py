@@ -13,6 +13,7 @@ from __future__ import annotations
 import argparse
 import fcntl
 import functools
+import gzip
 import hashlib
 import json
 import os
@@ -72,7 +73,9 @@ def recipe() -> dict[str, Part]:
         for name, archive in archives.items():
             (target / name).write_bytes(archive)
 
-    parts["charts"] = Part(digest(sorted(archive.hex() for archive in archives.values())), write_charts)
+    # Not of the compressed bytes: they differ between the host's Python and that of the tests, which share the store.
+    contents = sorted(gzip.decompress(archive).hex() for archive in archives.values())
+    parts["charts"] = Part(digest(contents), write_charts)
     image_inputs = [parts[name].key for name in ("debian", *CONDA_TOOLS)]
     parts["images"] = Part(digest(Path(images.__file__).read_text(), images.HELM_JOB, *image_inputs), _write_images)
     return parts

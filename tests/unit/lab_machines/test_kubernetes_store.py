@@ -4,12 +4,19 @@
 from __future__ import annotations
 
 import functools
+import gzip
 from pathlib import Path
 
 import pytest
 
 from tests.lab.kubernetes import store
 from tests.lab.machines.host import LabError
+
+
+def test_the_path_does_not_depend_on_how_python_compresses(monkeypatch: pytest.MonkeyPatch) -> None:
+    path = store.store_path()
+    monkeypatch.setattr(gzip, "compress", functools.partial(gzip.compress, compresslevel=1))
+    assert store.store_path() == path
 
 
 def test_a_command_that_fails_is_told_with_its_last_words() -> None:
